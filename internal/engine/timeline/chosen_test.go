@@ -35,11 +35,12 @@ func TestPartitionConfinesClients(t *testing.T) {
 		"[[leader, c1], rest]":                {2},
 		"[[leader, clients], rest]":           nil,
 		"[[leader, clients], [rest, c1]]":     {1},
+		"[[n2, n3, c1], [n1, n2], [n1, n3]]":  {2},
 		"[[leader, c2], followers]":           {1},
 		"[[leader, c1, c2], [followers, c2]]": {2},
 	} {
 		r := scenariotest.Play(t, "duration: 6s\nclients: {count: 2, timeout: 100ms}\n"+
-			"timeline: [{during: 1s..4s, partition: "+groups+"}]", scenarios.Options{})
+			"timeline: [{at: 10ms, timeout: n1}, {during: 1s..4s, partition: "+groups+"}]", scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		served := func(from, to time.Duration) []uint64 {
 			clients := map[uint64]bool{}

@@ -60,6 +60,9 @@ func (t *timeline) partition(e *entry) {
 				}
 			}
 		}
+		if len(e.cuts) == 0 && e.clients != nil { // a partition without groups separates only the clients
+			e.cuts = append(e.cuts, w.Partition(nil))
+		}
 	case len(e.groups) > 1:
 		e.cuts = append(e.cuts, w.Partition(e.groups))
 	}
