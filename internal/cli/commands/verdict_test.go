@@ -69,3 +69,18 @@ func TestCopiesOfAScenarioCiteOnlyItsOwnLines(t *testing.T) {
 	require.Regexp(t, `^FAIL.yaml:5: expected`, out)
 	require.Regexp(t, `(?m)^out.jsonl:\d+: expected`, exits(t, console.ExitViolation, "replay out.jsonl:0"))
 }
+
+func TestStrictSweepNeedsEveryCombinationToWork(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	const command = "sweep INCOMPLETE.yaml --seeds 1..2 --vary network.loss="
+	exits(t, console.ExitPass, command+"0%,100%")
+	exits(t, console.ExitPass, command+"0%,1% --strict")
+	require.Contains(t, exits(t, console.ExitInconclusive, command+"0%,100% --strict"), "the cluster did not work")
+	exits(t, console.ExitViolation, "sweep FAIL.yaml --seeds 1..2 --vary network.loss=0%,100% --strict")
+}
+
+func TestSweepJSONHasAvailability(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	out := exits(t, console.ExitPass, "sweep INCOMPLETE.yaml --seeds 1..2 --vary network.loss=0%,100% --json")
+	require.Regexp(t, `"availability":\{.*\n.*"availability":\{.*"down_ns":6000000000`, out)
+}
