@@ -464,11 +464,15 @@ func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violatio
 func (c *Checker) keepsClaims(n *node) *Violation {
 	term, commit := n.claimed, n.claimedCommit
 	n.claimed, n.claimedCommit, n.owing = 0, 0, false
-	switch {
-	case term != 0 && c.leaders[term] != n.id:
-		return violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term})
-	case commit > n.seen.commit:
-		return n.announcesTooMuch(commit)
+	if term != 0 && c.leaders[term] != n.id {
+		if v := c.unwaived(violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term})); v != nil {
+			return v
+		}
+	}
+	if commit > n.seen.commit {
+		if v := c.unwaived(n.announcesTooMuch(commit)); v != nil {
+			return v
+		}
 	}
 	return c.servesReads(n)
 }

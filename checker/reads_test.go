@@ -476,3 +476,19 @@ func TestAnswersOfANameAreOfOneNodeEach(t *testing.T) {
 			"n5]: ConfirmRead is not enabled"},
 	}.run(t, "refinement")
 }
+
+func TestWaivedReadIsNotCheckedAgain(t *testing.T) {
+	w := newCluster(t, 5, "refinement")
+	require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{"refinement/read-without-index"}}, nil))
+	n := w.nodes
+	applied(n)
+	n[2].takes(1, 0, 0, true)
+	n[2].isAsked(1)
+	n[2].happens(0, n[2].serves(1))
+	leadsNext(n)
+	n[2].sends(n[3], n[2].tells(2, 1, 1, 0))
+	require.Nil(t, w.c.Violation())
+	n[2].isAsked(2)
+	n[2].happens(0, n[2].serves(2))
+	require.Equal(t, "read-before-first-commit", w.c.Violation().Code)
+}

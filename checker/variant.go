@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/util/quorums"
 	"raftsim/raft/raftdef"
 )
@@ -16,11 +17,13 @@ type declaration struct {
 }
 
 // Declare adapts the checks to a variant's Quorums, CommitMessages and Waive. Call it before the first observation. It
-// fails if the quorums do not intersect with these knobs. Waivers of the five safety properties have no effect.
+// fails if the quorums do not intersect with these knobs. Waivers of the five safety properties, and of lost or
+// changed committed entries, have no effect.
 func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err error) {
 	d := declaration{commitMessages: v.CommitMessages}
 	for _, clause := range v.Waive {
-		if check, _, _ := strings.Cut(clause, "/"); slices.Contains(names()[safetyProperties:], check) {
+		check, code, _ := strings.Cut(clause, "/")
+		if slices.Contains(names()[safetyProperties:], check) && !failure.LosesCommitted(check, code) {
 			d.waived = append(d.waived, clause)
 		}
 	}

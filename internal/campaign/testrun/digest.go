@@ -115,7 +115,7 @@ func (d *Digest) Summary() string {
 		tests = fmt.Sprintf("%d tests", len(d.tests))
 	}
 	return fmt.Sprintf("Raft failed %s. Start with %s in %s:\n%s\n",
-		tests, fullCode(first.check, first.code), first.test, first.replay)
+		tests, cmp.Or(fullCode(first.check, first.code), "the error"), first.test, first.replay)
 }
 
 // ChangedBudgets names the tests whose budgets have changed, or returns "" if there are none.

@@ -67,3 +67,9 @@ func TestBrokenRuleFollowsTheFields(t *testing.T) {
 	require.Contains(t, was("follower"), "needs votes from more than half")
 	require.Contains(t, was("leader"), "sees a higher term")
 }
+
+func TestSummaryOfAnErrorWithoutACode(t *testing.T) {
+	var d Digest
+	d.add("first", &scenarios.Result{Verdict: scenarios.Error}, "replay", unexplained)
+	require.Contains(t, d.Summary(), "Start with the error in first:")
+}

@@ -28,6 +28,8 @@ type Account struct {
 	BuiltIn bool `json:"-"`
 	// Variant is that of the runs' results.
 	Variant string `json:"variant,omitempty"`
+	// Endings has the checks that a failure has ended in some run.
+	Endings map[string]Ending `json:"endings,omitempty"`
 	// Warned counts the runs by warning.
 	Warned map[string]uint64 `json:"warnings,omitempty"`
 	// Machine sums up the tests of a user's state machine.
@@ -59,7 +61,9 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 	a.Variant = cmp.Or(a.Variant, r.Variant)
 	a.addMachine(r.Machine)
 	a.addAvailability(r, plan)
-	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass || r.Verdict == KnownFailure)
+	passed := r.Verdict == scenarios.Pass || r.Verdict == KnownFailure
+	a.addEndings(plan, passed)
+	a.Tally.Add(plan, r.Seed, passed)
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
 			a.warn(line, 1)
@@ -83,6 +87,9 @@ func (a *Account) Merge(other *Account) {
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {
 		a.warn(line, other.Warned[line])
+	}
+	for _, check := range slices.Sorted(maps.Keys(other.Endings)) {
+		a.addEnding(check, other.Endings[check])
 	}
 	for _, w := range other.Deviations {
 		a.addWarning(w)
@@ -156,13 +163,6 @@ func (a *Account) Checked() (checked []string) {
 		}
 	}
 	return checked
-}
-
-// Completed is like [Account.Checked], without the checks that a failure has ended in some run. Those are gaps.
-func (a *Account) Completed() []string { return slices.DeleteFunc(a.Checked(), a.ended) }
-
-func (a *Account) ended(check string) bool {
-	return slices.ContainsFunc(a.Counts, func(c obligation.Count) bool { return c.Ended && c.Name == check })
 }
 
 // VariantLines returns the line that names the subject's declaration, if it has one.

@@ -38,13 +38,19 @@ func (w *Watch) noteQuorums() {
 // Quorums returns the quorum sizes of a run.
 func Quorums(w *Watch) *quorums.Table { return w.Members.sizes }
 
+// The assumptions that [Departure] names.
+const (
+	Majorities         = "majorities"
+	ConfiguredTimeouts = "the configured timeouts"
+)
+
 // Departure names the assumption of the paper that has not held in a run, as its variant declares, or returns "".
 func Departure(w *Watch) string {
 	switch {
 	case w.departures.quorums:
-		return "majorities"
+		return Majorities
 	case w.departures.timers:
-		return "the configured timeouts"
+		return ConfiguredTimeouts
 	}
 	return ""
 }

@@ -98,3 +98,17 @@ func TestNewMessageMayRestartTheTimer(t *testing.T) {
 	postponedBy(raftdef.MsgInstallReply+1)(b, 301*ms)
 	require.Equal(t, []string{"election-late"}, b.codes)
 }
+
+func TestRelayedSnapshotNeedNotRestartTheTimer(t *testing.T) {
+	codes := func(relays bool, from raftdef.NodeID) []string {
+		b := newBench(t, timers.Exact)
+		b.Configure(timers.Settings{Timeouts: configured, Relays: relays})
+		b.after(100*ms).receives(from, raftdef.MsgInstallSnapshot, 1)
+		b.Sent(from, &raftdef.Message{Kind: raftdef.MsgInstallReply, Term: 1})
+		b.after(100 * ms).campaigns()
+		return b.codes
+	}
+	require.Empty(t, codes(true, 3))
+	require.Equal(t, []string{"election-early"}, codes(true, 2), "n2 leads")
+	require.Equal(t, []string{"election-early"}, codes(false, 3), "only leaders send snapshots")
+}

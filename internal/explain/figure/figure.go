@@ -55,7 +55,7 @@ func Of(r *recording.Run, v *narrative.Violation, cause narrative.Cause) *Figure
 		return s.election("Two leaders of term {term}, and the votes that reached them", s.Term, s.Node, s.Peer)
 	case failure.Lookup(v.Property, v.Code) == failure.DisjointChange:
 		return s.change()
-	case minorities[id] != (minority{}):
+	case minorities[id].needs != nil:
 		return s.minority(minorities[id])
 	case cause == narrative.SplitVote:
 		return s.splitVote()

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
+	"raftsim/internal/util/quorums"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
@@ -78,4 +79,14 @@ func TestReportedLogBeforeAndAfterATruncation(t *testing.T) {
 		fmt.Sprint(rows[0].Cells))
 	require.Equal(t, "[{1 0 compacted false} {2 1 shown false} {3 3 shown true} {4 0 absent false}]",
 		fmt.Sprint(rows[1].Cells))
+}
+
+func TestQuorumsHaveTheDeclaredSizes(t *testing.T) {
+	sizes, err := quorums.New(func(voters int) (int, int) { return voters, min(voters, 2) })
+	require.NoError(t, err)
+	ids := []raftdef.NodeID{1, 2, 3, 4, 5}
+	s := scene{Fields: &failure.Fields{Group: ids[:1], Voters: ids}, run: &recording.Run{Quorums: sizes}}
+	require.Equal(t, "1 of 5, needs 5", s.minority(tooFewVotes).Quorums[0].Count)
+	require.Equal(t, "1 of 5, needs 2", s.minority(tooFewCopies).Quorums[0].Count)
+	require.Equal(t, "any 5 elect, any 2 commit", s.change().Quorums[1].Count)
 }

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
+	"raftsim/internal/util/quorums"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -15,7 +16,7 @@ import (
 type Quorum struct {
 	Title string
 	Seats []Seat
-	// Count compares the support with a majority, and Short reports that it is less.
+	// Count compares the support with the quorum size, and Short reports that it is less.
 	Count string
 	Short bool
 }
@@ -30,13 +31,26 @@ type Seat struct {
 }
 
 // minority holds the templates for a failure whose Group is too few of its Voters.
-type minority struct{ caption, title string }
+type minority struct {
+	caption, title string
+	needs          size
+}
+
+// size returns the number of voters that one kind of decision needs.
+type size func(t *quorums.Table, voters int) int
+
+func toElect(t *quorums.Table, voters int) int   { return t.Elect(voters) }
+func toCommit(t *quorums.Table, voters int) int  { return t.Commit(voters) }
+func toConfirm(t *quorums.Table, voters int) int { return t.Confirm(voters) }
 
 var (
-	tooFewVotes   = minority{"The votes for {node} in term {term}", "{node} leads term {term}"}
-	tooFewAcks    = minority{"The nodes that have acknowledged entry {index}", "{node} commits entry {index}"}
-	tooFewCopies  = minority{"The nodes that have entry {index} on disk", "{node} commits entry {index}"}
-	tooFewReached = minority{"The nodes that {node} could reach", "{node} commits in term {term}"}
+	tooFewVotes     = minority{"The votes for {node} in term {term}", "{node} leads term {term}", toElect}
+	tooFewAcks      = minority{"The nodes that have acknowledged entry {index}", "{node} commits entry {index}", toCommit}
+	tooFewCopies    = minority{"The nodes that have entry {index} on disk", "{node} commits entry {index}", toCommit}
+	tooFewReached   = minority{"The nodes that {node} could reach", "{node} commits in term {term}", toCommit}
+	tooFewElectors  = minority{"The nodes that {node} could reach", "{node} leads term {term}", toElect}
+	tooFewChanged   = minority{"The nodes that have the first change", "{node} starts a second", toCommit}
+	tooFewConfirmed = minority{"The nodes that have confirmed the leader", "{node} serves a read", toConfirm}
 )
 
 var minorities = map[string]minority{
@@ -49,17 +63,17 @@ var minorities = map[string]minority{
 	"committed-entries/no-majority":              tooFewCopies,
 	"committed-entries/wrong-voters":             tooFewReached,
 	"committed-entries/old-voters-ignored":       tooFewReached,
-	"election-safety/elected-without-old-voters": {"The nodes that {node} could reach", "{node} leads term {term}"},
+	"election-safety/elected-without-old-voters": tooFewElectors,
 	"committed-entries/change-too-early":         tooFewReached,
 	"committed-entries/removal-without-majority": tooFewReached,
-	"committed-entries/changes-overlap":          {"The nodes that have the first change", "{node} starts a second"},
-	"election-safety/non-voter-counted":          {"The nodes that {node} could reach", "{node} leads term {term}"},
+	"committed-entries/changes-overlap":          tooFewChanged,
+	"election-safety/non-voter-counted":          tooFewElectors,
 	"committed-entries/no-joint-majority":        tooFewCopies,
-	"refinement/read-unconfirmed":                {"The nodes that have confirmed the leader", "{node} serves a read"},
+	"refinement/read-unconfirmed":                tooFewConfirmed,
 }
 
 func (s scene) minority(m minority) *Figure {
-	return &Figure{Caption: s.Prose(m.caption), Quorums: []Quorum{s.quorum(s.Prose(m.title), s.Group, s.Voters)}}
+	return &Figure{Caption: s.Prose(m.caption), Quorums: []Quorum{s.quorum(s.Prose(m.title), m.needs, s.Group, s.Voters)}}
 }
 
 const earlyAnswer = "committed-entries/answered-before-commit"
@@ -83,7 +97,7 @@ func (s scene) acknowledgements() *Figure {
 			holders = append(holders, t.From)
 		}
 	}
-	q := s.quorum(s.Prose("{node} answers the client"), holders, s.run.Voters(s.at)...)
+	q := s.quorum(s.Prose("{node} answers the client"), toCommit, holders, s.run.Voters(s.at)...)
 	if !q.Short {
 		return nil
 	}
@@ -91,7 +105,7 @@ func (s scene) acknowledgements() *Figure {
 }
 
 // quorum gives a seat to every voter and every node that has run. It counts the support in each set of voters.
-func (s scene) quorum(title string, support []raftdef.NodeID, sets ...[]raftdef.NodeID) Quorum {
+func (s scene) quorum(title string, needs size, support []raftdef.NodeID, sets ...[]raftdef.NodeID) Quorum {
 	q := Quorum{Title: title}
 	for i := range s.run.Nodes {
 		t := &s.run.Nodes[i]
@@ -113,8 +127,8 @@ func (s scene) quorum(title string, support []raftdef.NodeID, sets ...[]raftdef.
 			q.Count += "; old voters: "
 		}
 		q.Count += fmt.Sprintf("%d of %d", n, len(voters))
-		if majority := len(voters)/2 + 1; n < majority {
-			q.Count, q.Short = q.Count+fmt.Sprintf(", needs %d", majority), true
+		if least := needs(s.run.Quorums, len(voters)); n < least {
+			q.Count, q.Short = q.Count+fmt.Sprintf(", needs %d", least), true
 		}
 	}
 	return q
@@ -141,7 +155,7 @@ func (s scene) election(caption string, term raftdef.Term, candidates ...raftdef
 		for _, voter := range votes {
 			cast[voter]++
 		}
-		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), votes, s.run.Voters(began)...))
+		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), toElect, votes, s.run.Voters(began)...))
 	}
 	if !slices.ContainsFunc(s.run.Events, func(e recording.Event) bool { return e.RPC == raftdef.MsgVoteReply }) {
 		return nil // the subject's votes are not visible
@@ -157,8 +171,12 @@ func (s scene) election(caption string, term raftdef.Term, candidates ...raftdef
 // change shows the voters before and after a membership change.
 func (s scene) change() *Figure {
 	voters := func(title string, ids []raftdef.NodeID) Quorum {
-		q := s.quorum(title, ids, ids)
-		q.Count = fmt.Sprintf("any %d decide", len(ids)/2+1)
+		q := s.quorum(title, toElect, ids, ids)
+		elect, commit := s.run.Quorums.Elect(len(ids)), s.run.Quorums.Commit(len(ids))
+		q.Count = fmt.Sprintf("any %d decide", elect)
+		if elect != commit {
+			q.Count = fmt.Sprintf("any %d elect, any %d commit", elect, commit)
+		}
 		return q
 	}
 	return &Figure{

@@ -25,8 +25,10 @@ var waivable = []string{
 	"refinement",
 }
 
-// Waivable reports whether a variant may waive the clauses of a check.
-func Waivable(check string) bool { return slices.Contains(waivable, check) }
+// Waivable reports whether a variant may waive a clause.
+func Waivable(check, code string) bool {
+	return slices.Contains(waivable, check) && !failure.LosesCommitted(check, code)
+}
 
 // Waives reports whether a variant, which may be nil, waives a clause.
 func Waives(v *raftdef.Variant, check, code string) bool {
@@ -88,11 +90,13 @@ func validateNames(kind string, names []string) error {
 func validateWaiver(clause string) error {
 	switch check, code, _ := strings.Cut(clause, "/"); {
 	case clause == Budgets, check+"/" == Expectations && code != "":
-	case !Waivable(check):
+	case !slices.Contains(waivable, check):
 		return fmt.Errorf("it cannot waive %q; Waive takes %s, %sSCENARIO, and clauses of %s",
 			clause, Budgets, Expectations, phrase.And(waivable))
 	case failure.Lookup(check, code) == nil:
 		return fmt.Errorf("it waives %q, which is not one clause; write check/code, as the failure names it", clause)
+	case !Waivable(check, code):
+		return fmt.Errorf("it cannot waive %q, which shows lost or changed committed data; fix that failure", clause)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -68,6 +69,8 @@ func TestMistakesAreRefused(t *testing.T) {
 		{raftdef.Variant{Waive: []string{"election-safety/two-leaders"}}, "", "cannot waive"},
 		{raftdef.Variant{Waive: []string{"progress/no-campaign"}}, "", "cannot waive"},
 		{raftdef.Variant{Waive: []string{"refinement"}}, "", "not one clause"},
+		{raftdef.Variant{Waive: []string{"committed-entries/conflicting-commit"}}, "", "lost or changed"},
+		{raftdef.Variant{Waive: []string{"committed-entries/lost-in-restart"}}, "", "lost or changed"},
 	} {
 		declare(t, c.Variant)
 		r := parse(t, c.keys).Run(1, scenarios.Options{})
@@ -159,6 +162,11 @@ func TestKnownFailureNamesTheChecksThatItEnds(t *testing.T) {
 		account.Add(new(parse(t, "cluster: {nodes: 3}").Run(seed, scenarios.Options{})))
 	}
 	require.Equal(t, []string{"Raft's five safety properties", "progress"}, assess.Properties(&account))
+	var failed triage.Account
+	failed.Add(&r)
+	require.Empty(t, assess.Properties(&failed), "no run has completed them")
+	failed.Merge(&account)
+	require.Equal(t, assess.Properties(&account), assess.Properties(&failed), "the failure is not known")
 	r.Verdict = triage.KnownFailure
 	account.Add(&r)
 	require.Empty(t, assess.Properties(&account))
@@ -166,6 +174,34 @@ func TestKnownFailureNamesTheChecksThatItEnds(t *testing.T) {
 	for _, gap := range account.CheckGaps() {
 		require.Zero(t, gap.HiddenBy, gap.Name)
 	}
+}
+
+// panicking panics at its first message after one second.
+type panicking struct {
+	*replica.Replica
+	env nodeenv.Env
+}
+
+func (p panicking) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	if p.env.Now() > time.Second {
+		panic("trial")
+	}
+	p.Replica.Receive(from, m)
+}
+
+func TestKnownPanicEndsTheChecks(t *testing.T) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+		p, err := replica.New(o)(id, env)
+		return panicking{p.(*replica.Replica), env}, err
+	}
+	r := parse(t, "").Run(1, scenarios.Options{Boot: boot, Continue: []string{"no-panic"}})
+	require.Contains(t, r.NotJudged, "log-matching: after the failure "+r.ID)
+	require.NotContains(t, r.Checked, "log-matching")
+	r.Verdict = triage.KnownFailure
+	var account triage.Account
+	account.Add(&r)
+	account.Add(new(parse(t, "").Run(1, scenarios.Options{})))
+	require.Empty(t, assess.Properties(&account))
 }
 
 func TestUnmetExpectationsOfBuiltInScenarios(t *testing.T) {
@@ -188,7 +224,7 @@ func TestUnmetExpectationsOfBuiltInScenarios(t *testing.T) {
 		users := f.Run(1, o)
 		require.Equal(t, scenarios.Violation, users.Verdict)
 		require.Empty(t, users.Fields.ByDesign)
-		verdict.MarkShipped(&o)
+		verdict.MarkShipped(&o, verdict.Shipped{BuiltIn: true})
 		r := verdict.Scenario(f.Path, f.Scenario, 1, o, nil)
 		require.Equal(t, c.advice == "", r.Verdict == scenarios.Pass, r.Line())
 		require.Equal(t, c.advice == "", len(r.Unchecked) > 0)

@@ -57,6 +57,7 @@ type question struct {
 	States    bool
 	Continue  []string
 	Failure   string
+	Shipped   verdict.Shipped
 	// Limit, if positive, makes the worker abandon the run once it has continued after that many failures. The answer
 	// then has only Result.Others.
 	Limit int
@@ -77,7 +78,7 @@ type answer struct {
 // Play implements [scenarios.Options].Elsewhere.
 func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result {
 	q := question{Path: path, Source: source, Seed: seed, Without: o.Without, Unwatched: o.Unwatched, Budget: o.HistoryBudget, States: o.Abstract != nil}
-	q.Continue, q.Failure = o.Continue, o.Failure
+	q.Continue, q.Failure, q.Shipped = o.Continue, o.Failure, verdict.ShippedOf(&o)
 	w := p.take()
 	defer p.give(w)
 	a, err := w.CallUnless(o.Canceled, q)

@@ -50,6 +50,7 @@ func (s *server) run(q question) (answer, error) {
 	}
 	o := scenarios.Options{Subject: s.under, Without: q.Without, Unwatched: q.Unwatched, HistoryBudget: q.Budget,
 		Continue: q.Continue, Failure: q.Failure}
+	verdict.MarkShipped(&o, q.Shipped)
 	var a answer
 	if q.States {
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }
