@@ -14,6 +14,8 @@ const (
 	atOnce = time.Millisecond
 	// One in coincidence heartbeats and client requests is taken to follow a reply at once by chance.
 	coincidence = 5
+	// snapshotTimeout is the time within which a leader sends a snapshot message again if it gets no reply.
+	snapshotTimeout = 10 * time.Second
 )
 
 // Network is the [Env] of programs. Its stimuli are those of [Stimuli].
@@ -51,6 +53,8 @@ type link struct {
 	// highest is the highest acknowledged index.
 	highest       raftdef.Index
 	outcomeHidden bool
+	// bare is set if the latest request was an empty append at index 0.
+	bare bool
 }
 
 // Stimuli makes the link the [Env] of its series.
@@ -75,6 +79,9 @@ func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 		l = &link{Network: env}
 		d.links[key] = l
 	}
+	// An empty append at index 0 is a heartbeat without a place in the log, unless it is itself rejected and retried.
+	retried := l.bare && l.rejected > 0 && env.Now() < l.retryBy
+	l.bare = m.Kind == wire.Append && m.Index <= 0 && len(m.Entries) == 0
 	switch {
 	case env.Now() >= l.retryBy || l.accepted+l.rejected == 0:
 		l.unprompted++
@@ -86,6 +93,10 @@ func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 		l.Reply(false)
 	}
 	l.Last.Term = raftdef.Term(m.Term) // a change between earlier terms is no step forward
+	if l.bare && !retried {
+		l.Heartbeat()
+		return nil
+	}
 	l.Request(l, Request{
 		Kind: m.Kind, From: m.From, To: m.To, Term: raftdef.Term(m.Term), Index: index(m.Index), Entries: len(m.Entries),
 		Chunk: m.Checksum, OutcomeHidden: l.outcomeHidden,
@@ -94,7 +105,8 @@ func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 		l.snapshotDue = env.Now() + env.RoundTrip(m.From, m.To) + atOnce
 	}
 	// A follower must reject appends while its snapshot is delayed. A chunk without a checksum may be a new one.
-	if l.snapshotDue > 0 && env.Now() > l.snapshotDue || m.Partial && m.Checksum == 0 {
+	overdue := env.Now() - l.snapshotDue
+	if l.snapshotDue > 0 && overdue > 0 && overdue < snapshotTimeout || m.Partial && m.Checksum == 0 {
 		l.restart(l)
 	}
 	return l.Loop(l, programCost)

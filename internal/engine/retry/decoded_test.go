@@ -34,20 +34,33 @@ type roundTrip struct {
 
 func (r *roundTrip) kind(k wire.Kind) { r.request.Kind, r.reply.Kind = k, k+1 }
 
+func (r *roundTrip) mixInHeartbeats() {
+	if r.number%200 == 100 {
+		r.request.Index, r.request.Entries, r.reply.OK = 0, nil, true
+	}
+}
+
 func TestLoopsInDecodedMessages(t *testing.T) {
 	const trips = 20_000
 	for name, c := range map[string]struct {
 		vary func(*roundTrip)
 		want string
 	}{
-		"rejections":      {func(*roundTrip) {}, `rejected.* AppendEntries \(term 2, previous index 7, entries: 1`},
-		"new connections": {func(r *roundTrip) { r.now += 9 * atOnce }, "rejected"},
-		"one-way":         {func(r *roundTrip) { r.reply.Request = nil }, "rejected"},
-		"accepted":        {func(r *roundTrip) { r.reply.OK = true }, "accepted"},
-		"no outcome":      {func(r *roundTrip) { r.reply.Has = 0 }, "answered"},
-		"two terms":       {func(r *roundTrip) { r.request.Term += r.number % 2 }, "rejected"},
-		"runaway":         {func(r *roundTrip) { r.now = 0 }, "rejected"},
-		"snapshot":        {func(r *roundTrip) { r.kind(wire.Snapshot) }, `InstallSnapshot \(term 2, last index 7`},
+		"rejections":          {func(*roundTrip) {}, `rejected.* AppendEntries \(term 2, previous index 7, entries: 1`},
+		"new connections":     {func(r *roundTrip) { r.now += 9 * atOnce }, "rejected"},
+		"one-way":             {func(r *roundTrip) { r.reply.Request = nil }, "rejected"},
+		"accepted":            {func(r *roundTrip) { r.reply.OK = true }, "accepted"},
+		"no outcome":          {func(r *roundTrip) { r.reply.Has = 0 }, "answered"},
+		"two terms":           {func(r *roundTrip) { r.request.Term += r.number % 2 }, "rejected"},
+		"runaway":             {func(r *roundTrip) { r.now = 0 }, "rejected"},
+		"snapshot":            {func(r *roundTrip) { r.kind(wire.Snapshot) }, `InstallSnapshot \(term 2, last index 7`},
+		"rejected at index 0": {func(r *roundTrip) { r.request.Index, r.request.Entries = 0, nil }, "previous index 0"},
+		"between heartbeats":  {(*roundTrip).mixInHeartbeats, "previous index 7"},
+		"lost snapshot reply": {func(r *roundTrip) {
+			if r.now += atOnce; r.number == 0 {
+				r.request.Kind, r.lost = wire.Snapshot, true
+			}
+		}, "rejected"},
 		"old election": {func(r *roundTrip) {
 			if r.number > 0 {
 				r.kind(wire.Vote)
@@ -64,6 +77,10 @@ func TestLoopsInDecodedMessages(t *testing.T) {
 		"lost replies":  {vary: func(r *roundTrip) { r.lost = true }},
 		"failed disk":   {vary: func(r *roundTrip) { r.refuses = true }},
 		"hidden index":  {vary: func(r *roundTrip) { r.request.Has = 0 }},
+		"backing up between heartbeats": {vary: func(r *roundTrip) {
+			r.request.Index = trips - r.number
+			r.mixInHeartbeats()
+		}},
 		"whole log": {vary: func(r *roundTrip) {
 			r.request.Entries, r.reply.OK = make([]wire.Entry, r.number/500+1), true
 		}},
