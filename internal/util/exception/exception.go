@@ -37,8 +37,7 @@ var (
 	libraryFile     = regexp.MustCompile(`/lib(64)?/python\d|/(site|dist)-packages/|^<frozen |^node:|/node_modules/`)
 	libraryFunction = regexp.MustCompile(`^(javax?|jdk|sun|com\.sun|kotlinx?|scala|io\.(grpc|netty)|com\.google)\.`)
 
-	codeError = regexp.MustCompile(
-		`^(Name|UnboundLocal|Attribute|Type|Reference)Error|^java\.lang\.(NullPointer|ClassCast|IllegalMonitorState)`)
+	codeError       = regexp.MustCompile(`^(Name|UnboundLocal|Reference)Error|^java\.lang\.IllegalMonitorState`)
 	connectionError = regexp.MustCompile(
 		`(?i)^[\w.$]*(OSError|Connect|Pipe|timeout|EOF|IOException|Socket|Channel|JSON|Incomplete|URLError|Rpc|struct\.)`)
 )
@@ -112,7 +111,8 @@ func (e *Exception) Own() []Frame {
 // connection's thread.
 func (e *Exception) OfConnection() bool { return connectionError.MatchString(e.Message) }
 
-// OfCode reports whether the exception is about a name or a type in the code, rather than about its input.
+// OfCode reports whether only the code can be to blame. A wrong type or a null value may come from a request or a
+// setting.
 func (e *Exception) OfCode() bool { return codeError.MatchString(e.Message) }
 
 // String returns the message and the innermost line of the user's code.

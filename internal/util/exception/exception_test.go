@@ -39,7 +39,6 @@ func TestOwnFramesStartWithTheInnermost(t *testing.T) {
 	require.Equal(t, "java.lang.IndexOutOfBoundsException: Index 1 (Raft.java:12)", Parse(jvmTrace).String())
 	require.Equal(t, []Frame{{"Raft.termAt [as at]", "/app/kv.js", 4, ""}, {"<anonymous>", "/app/main.mjs", 8, ""}},
 		Parse(nodeTrace).Own())
-	require.True(t, Parse(nodeTrace).OfCode())
 	require.False(t, Parse(pythonTrace).OfConnection())
 	require.True(t, Parse(strings.Replace(pythonTrace, "KeyError", "BrokenPipeError", 1)).OfConnection())
 	require.Nil(t, Parse("Error: no leader\n  at term 3"))
@@ -71,5 +70,15 @@ func TestOnlyUncaughtExceptionsAreFound(t *testing.T) {
 			}
 		}
 		require.Equal(t, c[1], found, c[0])
+	}
+}
+
+func TestWrongInputIsNotBlamedOnTheCode(t *testing.T) {
+	for name, want := range map[string]bool{
+		"NameError": true, "UnboundLocalError": true, "ReferenceError": true, "java.lang.IllegalMonitorStateException": true,
+		"TypeError": false, "AttributeError": false,
+		"java.lang.NullPointerException": false, "java.lang.ClassCastException": false,
+	} {
+		require.Equal(t, want, (&Exception{Message: name + ": x"}).OfCode(), name)
 	}
 }
