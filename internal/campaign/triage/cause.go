@@ -88,7 +88,7 @@ func FormerSymptoms(s Symptom) (former []Symptom) {
 			was.Fields.Other = cmp.Or(s.Fields.Other, s.Fields.Peer) // any node will do, since known entries mask them
 			was.Detail = strings.Replace(s.Detail, now.Message(s.Fields), then.Message(was.Fields), 1)
 		}
-		former = append(former, was)
+		former = append(append(former, was), releasedLoops(s, was)...)
 	}
 	return former
 }
