@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,7 +17,24 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 	require.Regexp(t, `(?s)in the start-up check: n\d is blocked.* --failure no-panic/call-blocked`,
 		raftsim(t, 1, locksTwice, "run cases/election --seed 1"))
 
+	t.Run("no command passes", func(t *testing.T) {
+		dir := t.TempDir()
+		writeFiles(t, dir, map[string]string{
+			"short.yaml": "name: short\nduration: 1ms\ntimeline: [{at: 0s, crash: all}]\n",
+		})
+		short := filepath.Join(dir, "src", "short.yaml")
+		for _, line := range []string{"fuzz --time 1m", "sweep " + short, "replay --seed 1 " + short} {
+			require.Contains(t, raftsim(t, 1, locksTwice, line), "FAIL: no-panic/call-blocked (in the start-up check)", line)
+		}
+	})
+
 	retries := writeCoded(t, "reply.ConflictIndex))", "reply.ConflictIndex+1))\nrf.replicate(p)")
 	require.Regexp(t, `(?s)the repeated message is AppendEntries.*progress/message-storm`,
 		raftsim(t, 1, retries, "run rules/previous-entry --seed 1"))
+
+	t.Run("correct retries while a snapshot waits for its connection", func(t *testing.T) {
+		eager := writeCoded(t, "if newTerm {", "if newTerm || true {",
+			"min(rf.nextIndex[p], reply.ConflictIndex))", "args.PrevLogIndex)\nrf.replicate(p)")
+		raftsim(t, 0, eager, "run rules/snapshots --seed 1")
+	})
 }

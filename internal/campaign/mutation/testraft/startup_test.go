@@ -1,16 +1,27 @@
 package main_test
 
 import (
+	"fmt"
 	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/server"
 )
+
+type recordedTest struct {
+	testing.TB
+	text string
+}
+
+func (r *recordedTest) Errorf(format string, args ...any) { r.text += fmt.Sprintf(format, args...) }
 
 func TestStartupCheckPointsToTheServersBug(t *testing.T) {
 	t.Parallel()
@@ -26,6 +37,21 @@ func TestStartupCheckPointsToTheServersBug(t *testing.T) {
 	require.NoError(t, campaign.Run(t.Context()))
 	require.Equal(t, "no-panic/halt", campaign.Leading().Example.ID)
 	require.Equal(t, "cases/election", campaign.Leading().Example.File)
+
+	known, err := triage.ParseKnown("known.yaml", []byte(triage.SymptomOf(campaign.Leading().Example).Cause().Entry()))
+	require.NoError(t, err)
+	testrun.CheckStartup(t, under, known)
+	test := &recordedTest{TB: t}
+	testrun.CheckStartup(test, under, nil)
+	require.Contains(t, test.text, "no-panic/halt")
+
+	// The built-in Raft passes the run that should repeat the failure.
+	caps := new(subject.Subject).Capabilities()
+	caps.StartupCase, caps.StartupSeed = "cases/election", 1
+	q.Sweep.Run.Subject = &subject.Subject{Name: "flaky", Declared: &caps}
+	require.ErrorContains(t, assess.NewRunner(q).Run(t.Context()), "no longer repeats")
+	_, err = assess.StartupFailure(t.Context(), q.Sweep.Run.Subject, nil)
+	require.ErrorContains(t, err, "no longer repeats")
 
 	_, err = server.Open(file, "-members", "-bug=apply-drops-writes")
 	require.ErrorContains(t, err, "had acknowledged the write of that value")
