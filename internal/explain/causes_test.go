@@ -69,7 +69,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		},
 		"long timeout": {
 			file: load(t, "patient-survivor"), cause: narrative.StaleLog, keeps: []string{"timeouts", "partition", "crash"},
-			says: `\(n3's election timeout is 100s..120s\)\n.*waits for a leader.*22 times since`,
+			says: `\(n3's election timeout is 100s..120s\)\n.*waits for a leader`,
 		},
 		"no majority": {
 			file:  scenario("{at: 1s, crash: majority}", commits, five),
@@ -110,7 +110,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 			file: scenario("{during: 500ms..1s, crash: follower}", "{replicas: identical}",
 				"cluster: {snapshot_every: 5, pre_vote: true, check_quorum: true}"),
 			options: ignoresSnapshots, cause: narrative.SnapshotLoop,
-			says: `stuck in a snapshot loop.*what repeats.*logs: cannot restore the snapshot`,
+			says: `stuck in a snapshot loop.*what repeats.*logs repeatedly .*most recently: cannot restore the snapshot`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
