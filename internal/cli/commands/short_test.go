@@ -58,9 +58,25 @@ func TestWhatCannotExistIsNoGap(t *testing.T) {
 
 func TestResultWithManyBugsFitsAScreen(t *testing.T) {
 	inFolder(t, nil)
+	sites := []func(string){ // panics at one site are one bug
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+		func(text string) { panic(text) },
+	}
 	under := costlySubject(func(id raftdef.NodeID, world *sim.World) {
 		if world.Boots(id) > 1 {
-			panic(fmt.Sprintf("bug%c %s", 'a'+rune(world.Event()%26), strings.Repeat("with a long message ", 8)))
+			k := int(world.Event()) % len(sites)
+			sites[k](fmt.Sprintf("bug%c %s", 'a'+rune(k), strings.Repeat("with a long message ", 8)))
 		}
 	})
 	got := mysim(t, under, "run")
