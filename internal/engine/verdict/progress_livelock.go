@@ -10,8 +10,8 @@ import (
 )
 
 // Servers that retry without a delay make the bound of the progress check too expensive to wait for. Package retry
-// finds the loops of decoded messages. For any other traffic, the host reports each long series of packets as a
-// [failure.RetryStorm], and this file decides when the series prove a livelock.
+// finds the loops of decoded messages. For other traffic and for libraries, the host reports each long series of
+// packets as a [failure.RetryStorm], and this file decides when the series prove a livelock.
 
 // blindStorms is the number of series without progress that prove a livelock.
 const blindStorms = 4
@@ -51,7 +51,7 @@ func (r *Run) noteStorm(f failure.Fields) {
 		k, r.storms = len(r.storms), append(r.storms, storm{})
 	}
 	s, counts := &r.storms[k], r.play.Workload().Counts()
-	stalled, state := p.stormStall()
+	stalled, state, needed := p.stormStall(link)
 	if s.link != link || s.state != state || p.obstacle() != "" || r.play.World.Faults().ChangedSince(s.since) {
 		*s = storm{link: link, state: state, since: r.Now(), started: counts.Started}
 		return
@@ -60,7 +60,7 @@ func (r *Run) noteStorm(f failure.Fields) {
 	if stalled.kind == nil && counts.Started > s.started && p.clientObstacle() == "" {
 		stalled = stall{kind: stuckLivelock, symptom: "no request has been answered"}
 	}
-	if stalled.kind == nil || s.series < blindStorms {
+	if stalled.kind == nil || s.series < needed {
 		return
 	}
 	f.Count, f.Duration = s.packets, (r.Now() - s.since).Round(time.Millisecond)
@@ -71,24 +71,30 @@ func (r *Run) noteStorm(f failure.Fields) {
 	r.play.World.Stop()
 }
 
-// stormStall returns what the cluster lacks, and the state that has to change.
-func (p *progress) stormStall() (stall, stormState) {
+// stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the
+// same. One is enough if a library's follower keeps rejecting appends, and its leader does not back up.
+func (p *progress) stormStall(link fault.Link) (stall, stormState, int) {
 	if len(p.nodes) == 0 {
-		return stall{}, stormState{}
+		return stall{}, stormState{}, blindStorms
 	}
 	s := p.blame(p.stall())
+	leader, follower := s.fields.Peer, s.fields.Node
+	between := link == fault.Link{From: leader, To: follower} || link == fault.Link{From: follower, To: leader}
+	if w := p.wire(follower); between && p.r.watch.OnLibrary() && w.IndexesKnown && w.RejectedAt > p.begun {
+		return s, stormState{last: p.lastIndex(follower), rejected: w.LowestRejected}, 1
+	}
 	return s, stormState{
 		last: p.shortestLog(), rejected: p.wire(s.fields.Node).LowestRejected, commit: p.r.watch.Commit,
 		answered: p.r.play.Workload().Counts().Answered,
-	}
+	}, blindStorms
 }
 
 // impaired implements [observe.Config].Impaired. A program may refuse after a disk error, and until its state machine
-// or one of its timers has installed a snapshot. The progress check attributes the loops of a library's known bug.
+// or one of its timers has installed a snapshot.
 func (r *Run) impaired(id raftdef.NodeID) bool {
 	w := r.play.World
 	paced, _ := w.Process(id).(interface{ AppliesSlowly() bool })
 	slow := paced != nil && paced.AppliesSlowly() || r.play.Drift(id) < -maxDrift
-	return w.DiskFaults(id) > 0 || w.Damaged(id) || r.watch.Stranded(id) || r.watch.Members.Find(id) == nil ||
+	return w.DiskFaults(id) > 0 || w.Damaged(id) || r.watch.Members.Find(id) == nil ||
 		slow && r.watch.Node(id).SnapshotsDelivered > 0
 }
