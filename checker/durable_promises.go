@@ -203,10 +203,11 @@ func (c *Checker) settle(n *node) *Violation {
 		} else {
 			v = c.entriesKept(n, p)
 		}
-		if v != nil {
+		if v == nil {
+			n.promise(p)
+		} else if c.unwaived(v) != nil {
 			return v
 		}
-		n.promise(p)
 	}
 	n.pending = n.pending[:0]
 	return nil

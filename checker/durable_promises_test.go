@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 )
 
@@ -400,4 +401,20 @@ func TestAPromiseAfterItsObservationIsJudgedAtOnce(t *testing.T) {
 	n[2].promises(EntryPromise, n[1], 1, 1)
 	require.NotNil(t, w.c.Violation())
 	require.Equal(t, w.event, w.c.Violation().Event)
+}
+
+func TestWaivedPromiseHidesNoLaterOne(t *testing.T) {
+	w := newCluster(t, 3, "durable-promises")
+	waiver := "durable-promises/" + failure.AckNotSynced.Code
+	require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{waiver}}, nil))
+	n := w.nodes
+	n[1].leads(1)
+	n[1].stores(1, 1)
+	n[2].follows(1)
+	n[2].writes(1, 1)
+	n[2].promises(EntryPromise, n[1], 1, 1)
+	require.Nil(t, w.c.Violation())
+	n[2].promises(VotePromise, n[3], 1, 0)
+	require.NotNil(t, w.c.Violation())
+	require.Equal(t, failure.VoteNotSynced.Code, w.c.Violation().Code)
 }
