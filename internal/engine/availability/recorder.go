@@ -17,9 +17,9 @@ type clock struct {
 	// used is set by the first demand, and served by the first success.
 	used, served, waiting bool
 	since                 time.Duration
-	// down is the sum of the long waits that have ended.
-	down    time.Duration
-	longest Wait
+	// down is the sum of the long waits that have ended, and downUntil the end of the latest.
+	down, downUntil time.Duration
+	longest         Wait
 }
 
 func (c *clock) demand(now time.Duration) {
@@ -38,6 +38,7 @@ func (c *clock) succeed(now, patience time.Duration) {
 func (c *clock) add(w Wait, patience time.Duration) {
 	if w.Length > patience {
 		c.down += w.Length
+		c.downUntil = w.Start + w.Length
 	}
 	if w.Length > c.longest.Length {
 		c.longest = w
@@ -149,6 +150,9 @@ func (r *Recorder) Begin(now time.Duration, client int, op kv.Op) {
 func (r *Recorder) End(now time.Duration, client int, answered bool) {
 	q := r.clients[client]
 	r.clients[client] = request{}
+	if answered {
+		r.shareOutage(now)
+	}
 	r.all.end(now, r.patience, answered)
 	if q.kind != nil {
 		q.kind.end(now, r.patience, answered)
@@ -156,6 +160,23 @@ func (r *Recorder) End(now time.Duration, client int, answered bool) {
 	if answered {
 		r.answered++
 		r.latency += now - q.since
+	}
+}
+
+// shareOutage counts a period without answers and commits against both writes and reads, when its first answer
+// arrives. Blocked clients send no further requests, so one kind may have had no demand.
+func (r *Recorder) shareOutage(now time.Duration) {
+	start, c := r.all.since, &r.commits
+	noCommits := c.downUntil > start || c.waiting && now-c.since > r.patience
+	if now-start <= r.patience || !noCommits {
+		return
+	}
+	for _, kind := range [...]*requests{&r.writes, &r.reads} {
+		if kind.waiting {
+			kind.down += max(kind.since-start, 0)
+		} else {
+			kind.down += now - start
+		}
 	}
 }
 
