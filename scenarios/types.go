@@ -131,8 +131,8 @@ type Options = verdict.Options
 //	// OnEnd calls f once the cluster has settled and every expectation has held, before the final reads.
 //	OnEnd(f func())
 //
-//	// OnEvent calls f between events, to check an invariant. f must not change the simulation; use Run.At for
-//	// that.
+//	// OnEvent calls f after each event, to check an invariant. A failure is reported at that event. f must
+//	// not change the simulation; use Run.At for that.
 //	OnEvent(f func())
 //
 //	// Scenario returns the scenario that is running. The caller must not modify it.
@@ -165,6 +165,17 @@ type Run = verdict.Run
 //
 //	// Knobs holds the knobs that the generator has chosen, such as "batch=1,n2.segment=4096", or is "".
 //	Knobs string
+//
+//	// Variant describes the subject's declared departures from the paper, or is "".
+//	Variant string
+//
+//	// Departed is set if the variant need not reach the states of this built-in scenario, because it waives
+//	// them, or because the run had other quorums or timer ranges than the scenario assumes.
+//	Departed bool
+//
+//	// Counters holds the variant's counters in their declared order, summed over all nodes for the scenario's
+//	// duration.
+//	Counters []raftdef.Counter
 //
 //	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
 //	Services []string
@@ -321,9 +332,6 @@ type Run = verdict.Run
 //
 //	// Measurements are the run's timing figures, such as the time without a leader.
 //	Measurements Measurements
-//
-//	// Counters holds the totals of the counters that the Raft declares.
-//	Counters []Counter
 //
 //	// History holds the client operations on the key-value store. Sweep keeps it only for runs that did not
 //	// pass, but its Verify sees every history.
