@@ -130,6 +130,9 @@ func (u *Trial) symptom(failed *Error) string {
 		if blocked, ok := errors.AsType[*failure.Error](f.Err); ok {
 			return blocked.Error()
 		}
+		if !generated && failed == nil && !u.found.CutShort {
+			return "" // an exit at the final restart may be due to the arguments, and is left to the scenarios
+		}
 		if _, cause := ExplainFailure(f); generated || failed == nil || u.crashed(f) {
 			return cause.Error()
 		}
