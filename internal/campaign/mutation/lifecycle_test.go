@@ -57,7 +57,7 @@ func TestLifeCycleOfEveryCheck(t *testing.T) {
 		"incarnations":          {"wiped-node-keeps-its-name", "wiped-node", true},
 		"refinement":            {mutant: "candidate-claims-more"},
 		script.Linearizability:  {"read-unconfirmed", "reads-when-cut-off", true},
-		script.ReplicasAgree:    {mutant: "hint-useless"},
+		script.ReplicasAgree:    {mutant: "refusal-forgotten"},
 		script.LeaderPresent:    {mutant: "vote-kept-over-terms", scenario: "simultaneous-timeouts"},
 		script.MembersAgree:     {mutant: "vote-kept-over-terms", scenario: "testdata/join-after-failover.yaml"},
 		script.CountsHold:       {mutant: "heartbeat-ignored"},
