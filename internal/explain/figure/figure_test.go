@@ -85,7 +85,8 @@ func TestQuorumsHaveTheDeclaredSizes(t *testing.T) {
 	sizes, err := quorums.New(func(voters int) (int, int) { return voters, min(voters, 2) })
 	require.NoError(t, err)
 	ids := []raftdef.NodeID{1, 2, 3, 4, 5}
-	s := scene{Fields: &failure.Fields{Group: ids[:1], Voters: ids}, run: &recording.Run{Quorums: sizes}}
+	s := scene{Fields: &failure.Fields{Group: ids[:1], Voters: ids}, run: &recording.Run{}}
+	recording.SetQuorums(s.run, sizes)
 	require.Equal(t, "1 of 5, needs 5", s.minority(tooFewVotes).Quorums[0].Count)
 	require.Equal(t, "1 of 5, needs 2", s.minority(tooFewCopies).Quorums[0].Count)
 	require.Equal(t, "any 5 elect, any 2 commit", s.change().Quorums[1].Count)

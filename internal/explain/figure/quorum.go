@@ -127,7 +127,7 @@ func (s scene) quorum(title string, needs size, support []raftdef.NodeID, sets .
 			q.Count += "; old voters: "
 		}
 		q.Count += fmt.Sprintf("%d of %d", n, len(voters))
-		if least := needs(s.run.Quorums, len(voters)); n < least {
+		if least := needs(recording.Quorums(s.run), len(voters)); n < least {
 			q.Count, q.Short = q.Count+fmt.Sprintf(", needs %d", least), true
 		}
 	}
@@ -172,7 +172,7 @@ func (s scene) election(caption string, term raftdef.Term, candidates ...raftdef
 func (s scene) change() *Figure {
 	voters := func(title string, ids []raftdef.NodeID) Quorum {
 		q := s.quorum(title, toElect, ids, ids)
-		elect, commit := s.run.Quorums.Elect(len(ids)), s.run.Quorums.Commit(len(ids))
+		elect, commit := recording.Quorums(s.run).Elect(len(ids)), recording.Quorums(s.run).Commit(len(ids))
 		q.Count = fmt.Sprintf("any %d decide", elect)
 		if elect != commit {
 			q.Count = fmt.Sprintf("any %d elect, any %d commit", elect, commit)
