@@ -117,14 +117,14 @@ func TestUnsupportedActionIsNotExecuted(t *testing.T) {
 }
 
 func TestFailureOutsideModelIsLabelled(t *testing.T) {
-	const label = "outside the fault model (rollback): "
+	const label = "outside the fault model (rollback)"
 	detail := func(window string, under *subject.Subject) string {
 		r := scenariotest.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, disk: {end: as-begun}, on: follower}]\n"+
 			"expect: {during: "+window+", commits: '>= 1000'}", scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Violation, r.Verdict)
 		return r.Detail
 	}
-	require.True(t, strings.HasPrefix(detail("0s..3s", nil), label))
+	require.Regexp(t, `^\S+:\d+: expected .*; outside the fault model \(rollback\)$`, detail("0s..3s", nil))
 	require.NotContains(t, detail("0s..1.5s", nil), label, "the disk has not been rolled back yet")
 	tolerant := &subject.Subject{Name: subject.Shipped, Tolerates: []subject.Fault{subject.FaultRollback}}
 	require.NotContains(t, detail("0s..3s", tolerant), label)
