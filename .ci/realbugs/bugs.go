@@ -63,7 +63,7 @@ type bug struct {
 var bugs = []bug{
 	{
 		name: "etcd raft v3.7.0, async writes: a term is led twice", goal: 5 * time.Second, subject: etcdEarly,
-		symptom: `^election-safety: n\d+ was elected twice`, confirm: restartedBetweenElections,
+		symptom: `^election-safety: n\d+ was elected twice`, confirm: explanationShows(restartedBetweenElections),
 	},
 	{
 		name: "etcd raft v3.7.0: stale lease read", goal: 2 * time.Second, subject: etcd,
@@ -75,7 +75,7 @@ var bugs = []bug{
 	},
 	{
 		name: "hashicorp/raft 697: a snapshot leaves conflicting entries", goal: time.Minute, subject: hashicorp,
-		symptom: `^log-matching: n\d+ holds`, confirm: failsAtSnapshot,
+		symptom: `^log-matching: n\d+ holds`, confirm: explanationShows(failsAtSnapshot),
 	},
 	{
 		name: "hashicorp/raft 697: the endless InstallSnapshot that follows", goal: time.Minute, subject: hashicorp,
@@ -182,17 +182,31 @@ func (s subject) passes(ctx context.Context, scenario, seed string) (bool, error
 	return record.Verdict == "pass", err
 }
 
-func restartedBetweenElections(ctx context.Context, f *failure) (bool, error) {
-	explanation, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed())
-	return strings.Contains(explanation, "it crashed and restarted between the two elections"), err
+// explanation is a part of replay --json.
+type explanation struct {
+	Summary string
+	Steps   []struct{ Text string }
 }
 
-var endsWithSnapshot = regexp.MustCompile(`has a snapshot up to index .*\n.* other events omitted`)
+func explanationShows(mechanism func(explanation) bool) func(context.Context, *failure) (bool, error) {
+	return func(ctx context.Context, f *failure) (bool, error) {
+		out, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed(), "--json")
+		if err != nil {
+			return false, err
+		}
+		var record struct{ Explanation explanation }
+		err = json.Unmarshal([]byte(out), &record)
+		return mechanism(record.Explanation), err
+	}
+}
+
+func restartedBetweenElections(x explanation) bool {
+	return strings.Contains(x.Summary, "it crashed and restarted between the two elections")
+}
 
 // failsAtSnapshot reports whether the violating event is one in which a node completes a snapshot.
-func failsAtSnapshot(ctx context.Context, f *failure) (bool, error) {
-	explanation, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed())
-	return endsWithSnapshot.MatchString(explanation), err
+func failsAtSnapshot(x explanation) bool {
+	return len(x.Steps) > 0 && strings.Contains(x.Steps[len(x.Steps)-1].Text, "has a snapshot up to index")
 }
 
 var leaseKeys = regexp.MustCompile(`reads: lease\n( +(lease|clock_drift): .*\n)*`)
