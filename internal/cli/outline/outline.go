@@ -34,12 +34,14 @@ type Outline struct {
 
 	now     time.Duration
 	terms   map[raftdef.NodeID]raftdef.Term // the last term that each node led
+	booted  map[raftdef.NodeID]uint64       // the event of each node's first boot
 	members *raftdef.Configuration
 }
 
 // Listen returns options that collect the timeline.
 func (t *Outline) Listen(o verdict.Options) verdict.Options {
 	t.terms = map[raftdef.NodeID]raftdef.Term{}
+	t.booted = map[raftdef.NodeID]uint64{}
 	return verdict.Listen(o, t.event, t.end)
 }
 
@@ -62,6 +64,7 @@ func (t *Outline) event(r *verdict.Run, e *sim.Event) {
 	case sim.EventHalt, sim.EventResume:
 		t.addf("%s", words.Event(e))
 	case sim.EventBoot:
+		t.booted[e.Node] = cmp.Or(t.booted[e.Node], uint64(e.ID))
 		if e.At > 0 {
 			t.addf("%s", words.Event(e))
 		}
@@ -102,6 +105,10 @@ func (t *Outline) end(r *verdict.Run) {
 	t.observe(r)
 	started := map[int]*timeline.Started{}
 	for _, s := range r.Started() {
+		s.Groups = words.Among(s.Groups, func(id raftdef.NodeID) bool {
+			first, booted := t.booted[id]
+			return booted && (s.EndEvent == 0 || first < s.EndEvent)
+		})
 		started[s.Entry] = &s
 	}
 	var actions []Line

@@ -44,3 +44,15 @@ timeline:
 	require.Contains(t, text, "2.5s the outage of n2 that began at 2s ends, but another fault still applies to n2\n")
 	require.Contains(t, text, "3s n2 starts\n")
 }
+
+func TestPartitionOmitsNodesThatStartAfterIt(t *testing.T) {
+	text := outlineOf(t, scenariotest.Parse(t, `
+duration: 5s
+cluster: {nodes: 3}
+timeline:
+  - {during: 1s..2s, partition: [[n1], rest]}
+  - {during: 3s..4s, partition: [[n1], rest]}
+  - {at: 3500ms, join: n4}`))
+	require.Contains(t, text, "1s the network is partitioned into n1 | n2 and n3\n")
+	require.Contains(t, text, "3s the network is partitioned into n1 | n2, n3 and n4\n")
+}
