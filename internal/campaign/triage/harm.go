@@ -165,7 +165,7 @@ func (h *Harm) gaps(runs uint64) (gaps Gaps) {
 	ran := func(name string) bool { return slices.Contains(h.Activities, name) }
 	missing := slices.DeleteFunc(generate.TimedActivities(), ran)
 	if len(missing) > 0 {
-		gaps = append(gaps, NewGap(AreaGap, "timers in "+phrase.And(missing), reason, remedy))
+		gaps = append(gaps, NewGap(AreaGap, "timeout schedules for "+phrase.And(missing), reason, remedy))
 	}
 	if h.HostDraws {
 		gaps = append(gaps, NewGap(AreaGap, "the randomness of timeouts", outage.HostDraws, outage.SeedTheDraw))

@@ -3,6 +3,7 @@ package commands
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -11,8 +12,11 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/reference"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -68,12 +72,47 @@ func TestDocsFindsEveryTermOfAResult(t *testing.T) {
 	}
 }
 
+// An entry that only mentions a word, or a scenario key of the same name, may have another sense.
+func TestDocsDefinesTheWordsOfOrdinaryResults(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `
+name: x
+duration: 3s
+clients: {count: 1, rate: 10/s}
+timeline: [{during: 1s..2500ms, partition: [[leader], rest]}]
+expect: [{by: 1050ms, leader: elected}]`})
+	var text string
+	for _, command := range []string{
+		"run x.yaml --seed 1", "replay x.yaml --seed 1", "retest x.yaml --seed 1", "replay basic-election --seed 1",
+		"fuzz x.yaml --count 2", "fuzz x.yaml --strategy timeouts --count 5",
+		"sweep x.yaml --vary cluster.nodes=3,5 --seeds 1..10",
+	} {
+		text += raftsim(t, strings.Fields(command)...).out
+	}
+	terms := []string{
+		"five safety properties", "worst outage", "healthy quorum", "timeout schedule", "longest wait",
+		"answered", "cluster time", "minimal scenario", "worst seed", "difference", "unrecovered", "syncs",
+	}
+	for _, term := range terms {
+		assert.Contains(t, strings.Join(strings.Fields(text), " "), term)
+	}
+	for _, label := range regexp.MustCompile(`(?m)^(?:  )?([a-z][a-z ]*):`).FindAllStringSubmatch(text, -1) {
+		terms = append(terms, label[1])
+	}
+	terms = append(terms, testname.Around, testname.Deadlines, testname.TimeoutsOn, testname.WalksOn)
+	tables := definingTables(Topics())
+	for _, term := range append(terms, generate.TimedActivities()...) {
+		term = strings.TrimPrefix(strings.TrimSuffix(term, ":"), "rules/")
+		defines := func(table reference.Table) bool { return len(table.Find(term).Rows) > 0 }
+		assert.True(t, slices.ContainsFunc(tables, defines), "%q needs a plainer word, or a row in reference.Labels", term)
+	}
+}
+
 func TestDocsFindsFlagsPluralsAndMentions(t *testing.T) {
 	for word, want := range map[string]string{
 		"--failed": "retest", "--known": "fuzz", "situations": "that arose", "busiest": "progress line",
 		"thread stalls": "mutex", "durability": "incomplete", "probe": "once the faults", "Figure": "own-term-commits",
 		"isolate-leader": "cut off", "leader-sends-configuration-to-follower.2": "is interrupted at",
-		"lying-sync": "saves nothing", "premise": "definition", "resembles": "known bug",
+		"lying-sync": "saves nothing", "premise": "definition", "resembles": "known bug", "stall": "no progress",
 	} {
 		got := raftsim(t, "docs", "--", word)
 		assert.Contains(t, got.out, want, got.err)

@@ -122,7 +122,7 @@ func TestShortCampaignTriesEveryActivity(t *testing.T) {
 	inFolder(t, nil)
 	require.NotContains(t, exits(t, console.ExitPass, "fuzz --strategy timeouts --count 15"), "not tested")
 	out := exits(t, console.ExitPass, "fuzz --strategy timeouts --count 2")
-	require.Contains(t, out, "timers in rules/random-timeouts, steady-leader,")
+	require.Contains(t, out, "timeout schedules for rules/random-timeouts, steady-leader,")
 	require.Contains(t, out, "the length of failovers")
 }
 

@@ -39,7 +39,7 @@ func Labels() Table {
 	return Table{
 		Name: "labels", Title: "Labels in results and reports.", Header: []string{"label", "meaning"},
 		Rows: [][]string{
-			{"violation", "A check failed. The exit code is 1."},
+			{"violation, failed", "A check failed. The exit code is 1."},
 			{"as expected, expected violation", "The scenario asks for this failure with violates, so the run passes."},
 			{"stopped", "--at or --event ended the run before it had a verdict."},
 			{"unequal nodes", "The stage in which one node differs from the others, or their number is even; see shapes."},
@@ -55,8 +55,39 @@ func Labels() Table {
 			{"warning", "Your Raft departs from the paper without failing a check, or a setting had no effect. The " +
 				"exit code is unaffected."},
 			{"tested", "The parts of Raft, or the scenarios, whose tests took place and found no failure."},
+			{"five safety properties", "Those of the paper's Figure 3: election-safety, leader-append-only, " +
+				"log-matching, leader-completeness and state-machine-safety."},
+			{"linearizable", "Each operation seems to take effect at one moment between its request and its response."},
 			{"available", "The share of a scenario's duration outside waits of over two election timeouts, the longest " +
 				"wait, any member that lagged, and the numbers of leaders and of answered requests."},
+			{"longest wait", "The longest time from an unmet demand for a commit, a write or a read to the next " +
+				"success."},
+			{"lagged, out of service", "A running member had not applied a committed entry. A member is out of service " +
+				"if it is stopped, paused or wiped at the end."},
+			{"answered, refused", "The requests that got a response, and the writes that the store rejected."},
+			{"seeds, continue", "The seeds that a campaign has run, and the command that runs the next ones."},
+			{"generator, fuzz-aimed, fuzz-random, fuzz-priority, fuzz-timeouts, fuzz-walks", "In place of a scenario, " +
+				"the name fuzz-STRATEGY stands for the scenario that this strategy generates from the seed. The default " +
+				"strategy's generator is fuzz."},
+			{"fuzz-around, fuzz-deadlines", "Before a scenario's name, the variation of it that fuzz SCENARIO generates " +
+				"from the seed, without or with --deadlines."},
+			{"fuzz-timeouts-on, fuzz-walks-on", "Before a scenario's name, a timeout schedule or a walk on its cluster."},
+			{"timeout schedule", "A scenario of fuzz --strategy timeouts, in which messages arrive just before, at or " +
+				"after the deadlines of timers. raftsim docs strategies lists its activities."},
+			{"lasting settings", "A timeline's entries at 0s that set options, timeouts, links, speeds or drift for the " +
+				"whole run."},
+			{"worst outage, also", "The longest time for which a healthy quorum had no leader, relative to the election " +
+				"timeout, among the runs that passed. A replay lists its run's other notable outages under also."},
+			{"worst, worst seed", "In sweep, the command that replays the worst run of a row, and the seed with the " +
+				"highest value of a measurement."},
+			{"messages, bytes, syncs", "In sweep, the traffic between nodes and the syncs of their disks, from 0s to " +
+				"the scenario's duration."},
+			{"unrecovered", "The runs that ended without a leader, with overdue clients, or early in a safety " +
+				"violation."},
+			{"difference, interval", "In sweep, the mean difference from the first row over runs with the same seed, " +
+				"and its confidence interval."},
+			{"lower, higher", "In sweep, the measurements whose difference from the first row has an interval that " +
+				"excludes 0."},
 			{"limits", "The exemptions that have limited a check, with their numbers of runs. --details adds those that " +
 				"the scenario has asked for."},
 			{"required", "A test that you asked for did not take place, so the result is inconclusive."},
@@ -89,7 +120,7 @@ func Labels() Table {
 			{"transient-error", "At a step of an interrupted activity, one sync fails, and later ones succeed."},
 			{"overtake, overtake-restart", "The reply to a follower's ReadIndex or forwarded request arrives during a " +
 				"later one, without or after a restart."},
-			{"thread races, thread stall, thread-stall, stall", "Stalls of a thread just before it acquires a mutex. " +
+			{"thread races, thread stall, thread-stall", "Stalls of a thread just before it acquires a mutex. " +
 				"Where raftsim finds no mutex, a Go server from raftsim go build is still preempted at random."},
 			{"message lost, message repeated, message overtaken", "Messages that were dropped, duplicated or reordered."},
 			{"never ran", "Functions of your program that no run has called. --cover FILE writes the line coverage."},
@@ -110,9 +141,15 @@ func Labels() Table {
 				"do not confirm that, so it counts as yours."},
 			{"premise, missing evidence", "Two kinds of names under exemptions: a part of a check's definition, and " +
 				"something that the run did not show."},
+			{"stall", "A period in which the cluster makes no progress. As a fault, a delay of a thread or a sync."},
+			{"healthy quorum", "A majority of the voters that is running and connected, and that no fault affects."},
 			{"healed quorum", "The random majority whose faults the expectation liveness ends. It must make progress."},
 			{"next", "Commands that explain a failure, check a fix or test more."},
 			{"replay, shrink, retest", "The commands that explain a run, reduce its scenario, and verify a fix."},
+			{"minimal scenario, minimal file", "The result of shrink: a reduced scenario that has the same failure."},
+			{"NOT REPRODUCED", "Neither the saved seed nor a search has shown the saved failure. Only retest verifies a " +
+				"fix."},
+			{"event", "One step of the simulation, such as a message's arrival. A replay prints its ID after #."},
 			{"what led to it", "The main events before a failure, each with its time, its ID and the state that it changed."},
 			{"state at, what repeats", "If the cluster was stuck, what each node waited for just before that time, " +
 				"and the log lines and failed calls that recurred."},
@@ -127,6 +164,11 @@ func Labels() Table {
 			{"advice", "A setting or a call of your Raft library that may account for the failure."},
 			{"where", "The source lines that the accused node ran. They show what ran, not which line is wrong."},
 			{"virtual time, cluster time", "Time in the simulation, which does not depend on the machine."},
+			{"tour", "Six scenarios that introduce the built-in Raft's default run."},
+			{"obligation", "One thing that a test is to show, such as an expectation, a fault's effect or a situation."},
+			{"stepped core", "A Go core. The name comes from its adapter, subject.Stepped."},
+			{"control", "For an experiment, the repetition that changes nothing. For a situation, the test that it " +
+				"could have failed: a copy of the checker gets the wrong answer."},
 			{"fingerprint", "The hash of all events of a run."},
 			{"unknown outcome", "A client got no definite response, so its operation may or may not have taken effect."},
 			{"inferred", "A server has only acknowledged this entry, or may have changed it since it last sent it."},
