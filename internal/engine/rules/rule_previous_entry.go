@@ -88,9 +88,8 @@ func appendAfterLaterTerm(d *situation.Tester) {
 	_, base := d.StartWrites(first, 1)
 	d.Wait(d.Moment())
 	tail := d.Trace().Node(first).Led.Index
-	outdated := d.Hold("this term's appends", nodeset.Just(first), rest, func(m *wire.Message) bool {
-		return m.Kind.FromLeader() && m.Term == base.Term
-	})
+	ofFirstTerm := func(m *wire.Message) bool { return m.Kind.FromLeader() && m.Term == base.Term }
+	outdated := d.Hold("this term's appends", nodeset.Just(first), rest, ofFirstTerm)
 	appends := d.Hold("appends", nodeset.Just(second), d.Voters(), trace.FromLeader)
 	if !d.Elect(second, rest) {
 		return
@@ -106,6 +105,8 @@ func appendAfterLaterTerm(d *situation.Tester) {
 		d.Restart(first)
 		d.Wait(d.BootTime())
 	} else {
+		// An entry that has reached the second leader might be in its log, which would excuse a wrong answer.
+		d.Hold("this term's appends", nodeset.Just(first), nodeset.Just(second), ofFirstTerm)
 		d.Release(outdated) // the voters reject them, and so depose it
 		d.Wait(d.Heartbeats(1))
 	}

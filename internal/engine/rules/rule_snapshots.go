@@ -50,16 +50,13 @@ func outdatedSnapshots(d *situation.Tester) {
 	d.Cannot("the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	d.Cannot("the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
 	d.Cannot("no append was handled late by a follower that had compacted its log", compactedAppend)
-	if !d.Allows(subject.FaultCrash) {
-		d.Cannot(driver.Excluded(subject.FaultCrash).Reason, outdatedTermSnapshot, snapshotOverTail)
-		stallAroundSnapshots(d)
-		return
-	}
 	d.Try(snapshotOfEarlierTerm, "no whole snapshot was handled after its receiver had left the term",
 		outdatedTermSnapshot)
 	d.Try(snapshotOverConflict, "the deposed leader accepted no snapshot", snapshotOverTail)
 	stallAroundSnapshots(d)
-	askAfterInstall(d)
+	if d.Allows(subject.FaultCrash) {
+		askAfterInstall(d)
+	}
 }
 
 const (
@@ -134,20 +131,16 @@ func lateSnapshot(d *situation.Tester) bool {
 	return true
 }
 
-// takeAway makes a follower miss the entries until bringBack is called. Without a crash, their appends stay held.
+// takeAway makes a follower miss the entries until bringBack is called. Without a crash, the leaders' messages
+// that it has missed stay held until the faults end.
 func takeAway(d *situation.Tester, follower raftdef.NodeID) (bringBack func()) {
 	if d.Allows(subject.FaultCrash) {
 		return d.Stop(follower)
 	}
-	from := d.Trace().Mark()
 	d.Split(nodeset.Without(d.Voters(), follower))
 	d.Crawl(follower)
 	return func() {
-		missed := map[*wire.Message]bool{}
-		for _, e := range d.Trace().Events(from) {
-			missed[e.Message] = e.Kind.FromLeader()
-		}
-		d.Hold("the messages so far", d.Voters(), nodeset.Just(follower), func(m *wire.Message) bool { return missed[m] })
+		d.Hold("the messages so far", d.Voters(), nodeset.Just(follower), d.Trace().SentSoFar(0, trace.FromLeader))
 		d.Split(d.Voters())
 		d.Pace(driver.EvenClock, follower)
 	}

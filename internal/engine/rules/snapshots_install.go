@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 // This file tests steps 1 and 7 of InstallSnapshot (Raft paper Figure 13). The follower's next campaign shows the
@@ -30,13 +31,6 @@ var (
 	})
 )
 
-// compactWithout has a leader compact its log while a follower is down. It restarts the follower with its snapshots
-// held, and returns the last chunk of the first of them, or nil. If the leader waits for each chunk, that is nil too.
-func compactWithout(d *situation.Tester, leader, follower raftdef.NodeID) (*trace.Event, *driver.Hold) {
-	compactDuringAbsence(d, leader)
-	return restartForSnapshot(d, follower)
-}
-
 func compactDuringAbsence(d *situation.Tester, leader raftdef.NodeID) {
 	d.AwaitAbsence()
 	d.Fill(leader, d.SnapshotWrites())
@@ -44,12 +38,13 @@ func compactDuringAbsence(d *situation.Tester, leader raftdef.NodeID) {
 	d.AwaitSnapshotTimer()
 }
 
-func restartForSnapshot(d *situation.Tester, follower raftdef.NodeID) (*trace.Event, *driver.Hold) {
+// returnForSnapshot brings a follower back with its snapshots held, and returns the last chunk of the first, or nil.
+func returnForSnapshot(d *situation.Tester, follower raftdef.NodeID, bringBack func()) (*trace.Event, *driver.Hold) {
 	from := d.Trace().Mark()
 	held := d.Hold("snapshots", d.Voters(), nodeset.Just(follower), func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot && !m.Partial
 	})
-	d.Restart(follower)
+	bringBack()
 	return d.Await(from, d.Timeouts(driver.Patience/2)+d.BootTime(), func(e *trace.Event) bool {
 		return e.Kind == wire.Snapshot && e.To == follower && !e.Partial && e.Has.All(wire.HasIndex)
 	}), held
@@ -71,8 +66,9 @@ func snapshotOfEarlierTerm(d *situation.Tester) {
 		return
 	}
 	follower := d.Others(leader)[0]
-	d.Crash(follower)
-	snapshot, held := compactWithout(d, leader, follower)
+	bringBack := takeAway(d, follower)
+	compactDuringAbsence(d, leader)
+	snapshot, held := returnForSnapshot(d, follower, bringBack)
 	if snapshot == nil {
 		return
 	}
@@ -145,14 +141,16 @@ func snapshotOverConflict(d *situation.Tester) {
 			tail.Index = max(tail.Index, shown.Index-1) // a last index may be too high by one
 		}
 	}
-	d.Crash(v.old)
-	d.EndFaults()
+	bringBack := takeAway(d, v.old)
+	if d.Allows(subject.FaultCrash) {
+		d.EndFaults()
+	}
 	compactDuringAbsence(d, v.leader)
 	// The appends that would repair its log are lost, except for those that still wait for a connection.
 	d.Hold("earlier entries", v.rest, nodeset.Just(v.old), func(m *wire.Message) bool {
 		return m.Kind == wire.Append && m.Index <= v.base.Index && len(m.Entries) > 0
 	})
-	snapshot, held := restartForSnapshot(d, v.old)
+	snapshot, held := returnForSnapshot(d, v.old, bringBack)
 	if snapshot == nil {
 		return
 	}

@@ -182,7 +182,7 @@ var steps = map[string][]string{
 		"n4 becomes a voter. A majority now takes three nodes, and n4 must vote even if it has missed its promotion.",
 		"n1 removes itself while it reaches one follower. It must not count itself toward the new majority.",
 		"Once that removal has committed, another node must take over.",
-		"A leader restarts with its own removal in its log alone. The others need that log, so it must campaign.",
+		"A leader is deposed with its own removal in its log alone. The others need that log, so it must campaign.",
 		"A follower is removed without learning of it, and times out. If it deposes the leader, that is a warning.",
 	},
 	"members-in-logs": {

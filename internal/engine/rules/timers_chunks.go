@@ -45,7 +45,7 @@ func (t *snapshotTest) outlastTimeout(d *situation.Tester) {
 // a chunk, it returns both events.
 func (t *snapshotTest) transferSlowly(row timerRow) (chunk, campaign *trace.Event) {
 	d := t.d
-	leader, follower := t.outrunFollower()
+	leader, follower, bringBack := t.outrunFollower()
 	if leader == raftdef.None {
 		return nil, nil
 	}
@@ -60,7 +60,7 @@ func (t *snapshotTest) transferSlowly(row timerRow) (chunk, campaign *trace.Even
 	}
 	campaigns := func(e *trace.Event) bool { return e.SentBy(follower, wire.Vote) }
 	held := hold()
-	d.Restart(follower)
+	bringBack()
 	next := d.Await(from, d.Timeouts(driver.Patience/2)+d.BootTime(), waiting)
 	for end := d.World().Now() + d.Timeouts(1) + timerTolerance(d); next != nil; {
 		campaign = d.Await(from, shortest*3/4, campaigns)

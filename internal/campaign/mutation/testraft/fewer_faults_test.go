@@ -56,12 +56,6 @@ func plantedBugs() map[string]plantedBug {
 // harmlessWithoutRestart lists the bugs whose code matters only after a restart, although their rules need none.
 var harmlessWithoutRestart = []string{"boot-commits-log", "boot-skips-entries", "boot-forgets-lease"}
 
-// testedByCrash lists the bugs that need no crash, although the part of their rule's test that reveals them does.
-var testedByCrash = []string{
-	"stale-snapshot-installed", "snapshot-keeps-conflicts", "chunks-of-two-snapshots", "chunk-offset-ignored",
-	"leaving-node-abstains", "later-term-matches",
-}
-
 // `make fewer-faults` runs every bug with both settings. A rule gets further seeds, as in the default run.
 func TestFewerFaultsHideNoBug(t *testing.T) {
 	t.Parallel()
@@ -81,8 +75,7 @@ func TestFewerFaultsHideNoBug(t *testing.T) {
 			if memberRules[bug] != nil {
 				file = membersFile(t, fewerFaults[setting])
 			}
-			mayMiss := tested.Name == rule.PowerFailure ||
-				setting != "kills" && (tested.Needs&rule.Crashes != 0 || slices.Contains(testedByCrash, bug))
+			mayMiss := tested.Name == rule.PowerFailure || setting != "kills" && tested.Needs&rule.Crashes != 0
 			under := withFlags(t, file, append([]string{"-bug=" + bug}, bugs[bug].flags...)...).Subject
 			for seed := uint64(1); ; seed++ {
 				r := runRule(t, under, tested.Name, seed)

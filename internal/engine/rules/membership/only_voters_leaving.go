@@ -1,6 +1,8 @@
 package membership
 
 import (
+	"slices"
+
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/situation"
@@ -9,6 +11,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 // This file tests the elections of a node that is leaving the cluster: it must campaign until its removal is committed
@@ -21,7 +24,7 @@ var leavingNodeAbstains = failure.Define(failure.Kind{
 	Summary: "{node} stops campaigning before its removal is committed, so no leader is elected (dissertation §4.2.2)",
 })
 
-// electLeavingNode restarts a leader of four voters whose own removal is in its log alone, and isolates a follower. The
+// electLeavingNode deposes a leader of four voters whose own removal is in its log alone, and isolates a follower. The
 // two others need its vote, which it refuses for their logs. They are a majority of the new voters, so it can win.
 func electLeavingNode(d *situation.Tester) {
 	old := resize(d, 4, leavingCandidate)
@@ -30,7 +33,7 @@ func electLeavingNode(d *situation.Tester) {
 	}
 	voters, base := d.Voters(), d.Trace().Node(old).Led
 	group := nodeset.With(d.Others(old)[1:], old)
-	d.Hold("this term's appends", nodeset.Just(old), voters, func(m *wire.Message) bool {
+	appends := d.Hold("this term's appends", nodeset.Just(old), voters, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == base.Term
 	})
 	confine(d, old, old)
@@ -40,15 +43,26 @@ func electLeavingNode(d *situation.Tester) {
 		return
 	}
 	d.Wait(d.Moment()) // for its sync
-	d.Crash(old)
-	d.Split(group)
-	d.Restart(old)
+	term := base.Term
+	if d.Allows(subject.FaultCrash) {
+		d.Crash(old)
+		d.Split(group)
+		d.Restart(old)
+	} else {
+		term = deposeFromOutside(d, old, group, appends)
+		if term == 0 {
+			return
+		}
+	}
 	d.Favor(raftdef.None)
 	from, bound := d.Trace().Mark(), d.Timeouts(driver.SilenceTimeouts)
 	campaigns := func(e *trace.Event) bool { return e.Campaigns(old) }
 	acted := d.Await(from, bound+d.BootTime(), func(e *trace.Event) bool {
-		return campaigns(e) || e.Leads(e.From) && e.Term > base.Term
+		return campaigns(e) || e.Leads(e.From) && e.Term > term
 	})
+	for _, e := range d.Trace().Since(from, func(e *trace.Event) bool { return e.Leads(old) }) {
+		from = e.Place // a node that still believes it is the leader has no reason to campaign
+	}
 	switch asked := requestsInVain(d.Trace().Events(from), old); {
 	case acted == nil && asked >= trace.Repetitions:
 		d.FailAfterWait(leavingNodeAbstains, failure.Fields{
@@ -59,6 +73,26 @@ func electLeavingNode(d *situation.Tester) {
 		d.SawTested(leavingCandidate, acted.Index > base.Index)
 		d.LeaderAmong(group, d.Timeouts(driver.Patience))
 	}
+}
+
+// deposeFromOutside ends the term of an isolated leader, and changes no log in its group. The voter outside the group
+// wins an election, and is isolated before its first append arrives. The group then rejects the old leader's held
+// appends. It returns the new term, or 0 if the election fails.
+func deposeFromOutside(d *situation.Tester, old raftdef.NodeID, group []raftdef.NodeID, appends *driver.Hold) int64 {
+	rest, successor := d.Others(old), nodeset.Without(d.Voters(), group...)[0]
+	d.Hold("appends", nodeset.Just(successor), group, trace.FromLeader)
+	d.Split(rest)
+	if !d.Elect(successor, rest) {
+		return 0
+	}
+	term := d.Trace().Node(successor).Term
+	unaware := func(id raftdef.NodeID) bool { return d.Trace().Node(id).Term < term }
+	if !d.Until(d.Heartbeats(1), func() bool { return !slices.ContainsFunc(rest, unaware) }) {
+		return 0
+	}
+	d.Split(group)
+	d.Release(appends)
+	return term
 }
 
 // timeOutRemovedNode removes a follower that never learns of it, and lets its timer fire. The paper's algorithm allows

@@ -14,7 +14,6 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
-	"raftsim/scenarios/subject"
 )
 
 var _ = situation.Define(210, countNonVoters, rule.Rule{
@@ -99,10 +98,7 @@ func countNonVoters(d *situation.Tester) {
 			trial = removeLeaderOfThree
 		}
 		d.Try(trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
-		if !d.Allows(subject.FaultCrash) { // the bug needs no restart, although its test does
-			d.Cannot(driver.Excluded(subject.FaultCrash).Reason, leavingCandidate)
-		}
-		d.Try(electLeavingNode, "the leader lost its removal in the restart", leavingCandidate)
+		d.Try(electLeavingNode, "the leader was not deposed with its removal in its log", leavingCandidate)
 		d.Try(timeOutRemovedNode, unchanged, removedCandidate)
 	}
 }
