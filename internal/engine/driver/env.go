@@ -63,6 +63,8 @@ type Failures interface {
 	Track(*rule.Evidence)
 	// NewTrial records that the cluster has settled, so that no earlier failure is the outcome of the next situation.
 	NewTrial()
+	// Stalled records that the test restarts a stuck cluster, whose stall no check will then see.
+	Stalled()
 	// Any reports whether there has been such a failure.
 	Any() bool
 }

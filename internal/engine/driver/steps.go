@@ -34,6 +34,7 @@ func (d *Driver) Settle() raftdef.NodeID {
 	}
 	if d.unsettled && !gaveUp && d.Failures.Any() && !d.CutShort() && d.Allows(subject.FaultCrash) {
 		d.Note("the cluster has not recovered from the failure, so its nodes are restarted")
+		d.Failures.Stalled()
 		d.unsettled = false
 		d.Crash(d.Running()...)
 		d.Restart(d.Voters()...)

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
@@ -97,6 +98,14 @@ type ruleTest struct {
 func (t *ruleTest) Track(e *rule.Evidence) { t.counting = e }
 func (t *ruleTest) NewTrial()              { t.inTrial = nil }
 func (t *ruleTest) Any() bool              { return t.failed }
+
+// Stalled treats a stall of unknown cause as a possible breach of any rule whose bugs can show as one.
+func (t *ruleTest) Stalled() {
+	t.obscured = t.obscured || slices.ContainsFunc(t.rule.Symptoms, func(id string) bool {
+		check, _, _ := strings.Cut(id, "/")
+		return check == script.Progress
+	})
+}
 
 // disabledBy implements [driver.Env].DisabledBy. A failure of the same check may have been the wrong answer itself, and
 // a node that exits loses the state that the trial has prepared.

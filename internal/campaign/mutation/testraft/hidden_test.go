@@ -58,3 +58,24 @@ func TestBugOfAnotherRuleDoesNotEndATest(t *testing.T) {
 	require.Equal(t, scenarios.Violation, r.Verdict)
 	require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "the second bug cannot be told from an effect of the first")
 }
+
+func TestUnreportedStallKeepsARuleFromHolding(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	const earlyCommit = "-bug=leader-commit-is-last-index"
+	file := membersFile(t, "")
+	for name, c := range map[string]struct {
+		flags string
+		held  bool
+	}{
+		"no stall":                {earlyCommit, true},
+		"ended by a restart":      {earlyCommit + ",reset-ends-appends", false},
+		"only in the final check": {earlyCommit + " -option=reads-end", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := runRule(t, withFlags(t, file, strings.Fields(c.flags)...).Subject, "failover", 1)
+			require.Equal(t, "committed-entries/not-acknowledged", r.ID)
+			require.Equal(t, c.held, r.Rules[0].Outcome() == rule.Held, r.Rules[0].String())
+		})
+	}
+}

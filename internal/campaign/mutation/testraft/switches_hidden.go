@@ -7,3 +7,9 @@ var (
 	// A term with a leader has no second majority, so the role has no effect once appends restart the timer.
 	loserKeepsRole = options.add("loser-keeps-role", "a candidate accepts the winner's appends, and stays a candidate")
 )
+
+// readsEnd leaves elections and writes intact, so only the progress check sees it.
+var readsEnd = options.add("reads-end", "a bug: only the leaders of the first terms serve reads")
+
+// lastReadTerm lets the start-up check pass.
+const lastReadTerm = 3
