@@ -137,7 +137,8 @@ func TestFullDisk(t *testing.T) {
 // A snapshot that does not fit ends no node: each goes on with its log, says so, and takes one once there is room.
 func TestASnapshotThatDoesNotFit(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, "--snapshot-every", "60")
+	// The snapshot is due near the last write. An earlier one might fit, or compete with the log for the free space.
+	c := newCluster(t, 3, "--snapshot-every", "80")
 	for k := range c.nodes {
 		smallDisk(t, c.data(k), "8m")
 	}
