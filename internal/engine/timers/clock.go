@@ -142,8 +142,13 @@ func (n *Node) Pace(p fault.Pace) {
 	case fault.ClockSet:
 		c.rates = append(c.rates, rate{now, c.read(now), p.Drift})
 		n.setFastPaths()
-		if p.By != 0 {
-			n.suspend(max(-p.By, 0)) // the simulator itself delays the timers of a process with only one clock
+		switch {
+		case p.By > 0:
+			n.suspend(0)
+		case p.By < 0:
+			// The simulator itself delays the timers of a process with only one clock. The step prolongs a running lease
+			// too, and a timer that fires during the lease starts again.
+			n.suspend(-p.By + n.settings.Lease)
 		}
 	case fault.JitterStarts, fault.JitterEnds:
 		if c.jitter { // a timer keeps the jitter with which it was set

@@ -181,6 +181,13 @@ var limits = []limit{
 		campaignAfter(paced(fault.Pace{Change: fault.ClockSet, Drift: -500_000}))},
 	{"clock set back", "election-late", timers.Exact, 1300 * ms, 1301 * ms,
 		campaignAfter(paced(fault.Pace{Change: fault.ClockSet, By: -time.Second}))},
+	{"clock set back in a lease", "election-late", timers.Exact, 1400 * ms, 1401 * ms, campaignAfter(func(b *bench) {
+		b.Configure(timers.Settings{
+			Timeouts: raftdef.Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms},
+			Lease:    100 * ms,
+		})
+		b.Pace(fault.Pace{Change: fault.ClockSet, By: -time.Second})
+	})},
 	{"pause", "election-late", timers.Exact, 200 * ms, 201 * ms, campaignAfter(func(b *bench) {
 		b.after(100 * ms).Pace(fault.Pace{Change: fault.Waits})
 		b.after(time.Second).Pace(fault.Pace{Change: fault.Runs})
