@@ -46,6 +46,38 @@ func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {
 	require.ErrorContains(t, err, "neither build")
 }
 
+func TestCatchMayMoveOnlyIfTheUnmutatedRunsDiffer(t *testing.T) {
+	// failing gives each seed so many failed runs, in the release and now.
+	failing := func(counts ...int) runner {
+		return func(_ context.Context, s side, from, to uint64) (runs []record, err error) {
+			for seed := from; seed < to; seed++ {
+				for range counts[s] {
+					runs = append(runs, record{Seed: seed, Verdict: "violation"})
+				}
+			}
+			return runs, nil
+		}
+	}
+	control := func(fingerprints ...string) runner {
+		return func(_ context.Context, s side, _, _ uint64) ([]record, error) {
+			return []record{{Fingerprint: fingerprints[s]}}, nil
+		}
+	}
+	for name, c := range map[string]struct {
+		mutantRunners
+		worse bool
+	}{
+		"kept":                  {mutantRunners{stored: failing(1, 1)}, false},
+		"lost in the same runs": {mutantRunners{failing(1, 0), control("a", "a"), failing(3, 3)}, true},
+		"moved":                 {mutantRunners{failing(1, 0), control("a", "b"), failing(3, 3)}, false},
+		"rarer overall":         {mutantRunners{failing(1, 0), control("a", "b"), failing(3, 1)}, true},
+	} {
+		f, err := c.compare(t.Context())
+		require.NoError(t, err, name)
+		require.Equal(t, c.worse, f.worse, "%s: %s", name, f.text)
+	}
+}
+
 // printing returns a command that prints a text and exits with a code.
 func printing(text, code string) *exec.Cmd {
 	return exec.Command("sh", "-c", `echo "$0"; exit $1`, text, code)

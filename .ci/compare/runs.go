@@ -16,7 +16,7 @@ import (
 type record struct {
 	failure
 	Verdict              scenarios.Verdict
-	Path                 string
+	Path, Fingerprint    string
 	Seed                 uint64
 	Failures, Deviations []failure
 	Rules                []assess.RuleRecord
