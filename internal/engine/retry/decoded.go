@@ -65,6 +65,11 @@ func Stimuli(now, heartbeat time.Duration, requests uint64) uint64 {
 	return requests + uint64(now/max(heartbeat, time.Millisecond))
 }
 
+// Scale fits a wait that suits election timeouts of up to a second to a slower program, whose calls time out later too.
+func Scale(env Env, wait time.Duration) time.Duration {
+	return max(wait, wait/time.Second*env.Patience())
+}
+
 // Sent records a message, and returns the result of [Series.Loop].
 func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 	if !d.counts(m) {
@@ -106,7 +111,7 @@ func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 	}
 	// A follower must reject appends while its snapshot is delayed. A chunk without a checksum may be a new one.
 	overdue := env.Now() - l.snapshotDue
-	if l.snapshotDue > 0 && overdue > 0 && overdue < snapshotTimeout || m.Partial && m.Checksum == 0 {
+	if l.snapshotDue > 0 && overdue > 0 && overdue < Scale(env, snapshotTimeout) || m.Partial && m.Checksum == 0 {
 		l.restart(l)
 	}
 	return l.Loop(l, programCost)

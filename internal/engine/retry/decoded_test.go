@@ -15,11 +15,12 @@ type fakeEnv struct {
 	now      time.Duration
 	requests uint64
 	refuses  bool
+	timeout  time.Duration
 }
 
 func (e *fakeEnv) Now() time.Duration            { return e.now }
 func (e *fakeEnv) Stimuli() uint64               { return Stimuli(e.now, 100*time.Millisecond, e.requests) }
-func (e *fakeEnv) Patience() time.Duration       { return time.Second }
+func (e *fakeEnv) Patience() time.Duration       { return cmp.Or(e.timeout, time.Second) }
 func (e *fakeEnv) MayRefuse(raftdef.NodeID) bool { return e.refuses }
 
 func (e *fakeEnv) RoundTrip(_, _ raftdef.NodeID) time.Duration { return 10 * time.Millisecond }
@@ -85,6 +86,12 @@ func TestLoopsInDecodedMessages(t *testing.T) {
 			r.request.Entries, r.reply.OK = make([]wire.Entry, r.number/500+1), true
 		}},
 		"delayed snapshot": {vary: func(r *roundTrip) {
+			if r.number == 0 {
+				r.request.Kind, r.lost = wire.Snapshot, true
+			}
+		}},
+		"delayed snapshot with long timeouts": {vary: func(r *roundTrip) {
+			r.now, r.timeout = r.now+atOnce, 10*time.Second
 			if r.number == 0 {
 				r.request.Kind, r.lost = wire.Snapshot, true
 			}
