@@ -91,7 +91,7 @@ func Labels() Table {
 			{"limits", "The exemptions that have limited a check, with their numbers of runs. --details adds those that " +
 				"the scenario has asked for."},
 			{"required", "A test that you asked for did not take place, so the result is inconclusive."},
-			{"found by, also fails", "The scenario and seed of a failure, and the further failures of that run."},
+			{"also fails", "The further failures of a run."},
 			{"look closer", "The ways to see more of a failed run, or to reduce its scenario."},
 			{"after a fix, test more", "The command that verifies a fix, and one that searches for rarer bugs."},
 			{"outside the fault model", "The run had a fault that Raft does not promise to survive, such as a lying sync."},

@@ -21,7 +21,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// This file prints the failures of a short result: each bug once, with Raft's rule and one next command.
+// This file prints the failures of a short result: each bug once, with Raft's rule and the next commands.
 
 // maxBugs bounds the bugs that are described.
 const maxBugs = 3
@@ -30,22 +30,22 @@ const maxBugs = 3
 type nextStep struct {
 	label   string
 	command cmdline.Command
-	// run names the failed run, if the command is no replay of it.
-	run string
 }
 
-// printBugs prints the first bugs, and names the others. If there is only one, it returns its command instead of
-// printing it.
-func (r *Runner) printBugs(s console.Streams, bugs []assess.Bug) (next nextStep) {
+// printBugs prints the first bugs, and names the others. If there is only one, it returns its commands instead of
+// printing them.
+func (r *Runner) printBugs(s console.Streams, bugs []assess.Bug) (next []nextStep) {
 	for i := range bugs[:min(len(bugs), maxBugs)] {
-		step := r.printBug(s, &bugs[i], i == 0)
+		steps := r.printBug(s, &bugs[i], i == 0)
 		if len(bugs) == 1 {
-			next = step
+			next = steps
 		} else {
 			if i == 0 && !slices.ContainsFunc(bugs[1:], func(b assess.Bug) bool { return b.Runs >= bugs[0].Runs }) {
 				printBelow(s, "Fix this first: it is the most frequent failure.")
 			}
-			s.Printf("  %s: %s\n", step.label, s.ForUser(step.command))
+			for _, step := range steps {
+				s.Printf("  %s: %s\n", step.label, s.ForUser(step.command))
+			}
 		}
 		s.Printf("\n")
 	}
@@ -60,7 +60,7 @@ func (r *Runner) printBugs(s console.Streams, bugs []assess.Bug) (next nextStep)
 	return next
 }
 
-func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) nextStep {
+func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) []nextStep {
 	run, m := bug.Run, r.f.Mutant
 	g := r.failed.GroupOf(newFailure(s, &fuzz.Played{Result: *run}, m))
 	var explained, located bool
@@ -77,16 +77,17 @@ func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) nextSt
 	r.failed.printNotes(s, g, "  ")
 	r.failed.printHowToAccept(s, &run.Fields, r.failed.entriesFor(g))
 	if run.Property == scenarios.ExpectedViolation {
-		return nextStep{label: "try seeds", command: cmdline.SearchCommand(m.Replay(run))}
+		return []nextStep{{"try seeds", cmdline.SearchCommand(m.Replay(run))}}
 	}
+	next := []nextStep{{"replay", m.Replay(run)}}
 	if !located {
-		return nextStep{label: "replay", command: m.Replay(run)}
+		return next
 	}
 	check := m.Retest(run, retest.Rate{Failed: bug.Sources[0].Runs, Runs: r.table.RunsOf(bug.Sources[0])})
 	if r.table.remembered {
 		check = cmdline.Command{Verb: check.Verb}
 	}
-	return nextStep{label: afterFix, command: check, run: fmt.Sprintf("%s, seed %d", m.Replay(run).Scenario, run.Seed)}
+	return append(next, nextStep{afterFix, check})
 }
 
 // printHowToAccept says how to make a bug known, if it is a library's or if the user has a known file.
