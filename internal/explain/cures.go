@@ -70,7 +70,7 @@ func (p *Replay) try(x verdict.Experiment) trial { return trial{x, verdict.Try(p
 
 func (p *Replay) tryCures(x *experiments) {
 	o := x.onset
-	x.control = p.try(verdict.Experiment{At: max(min(o.SettledAt, o.End), 1), Goal: o.Goal})
+	x.control = p.try(verdict.Experiment{At: max(min(o.CureAt, o.End), 1), Goal: o.Goal})
 	if x.control.Recovered && o.End-x.control.At > p.timeout { // the stall had not yet begun
 		x.control = p.try(verdict.Experiment{At: o.End, Goal: o.Goal})
 	}

@@ -48,6 +48,7 @@ func TestRiskIsAtMostOnePercent(t *testing.T) {
 		}
 		for affordable := range uint64(sampleRuns) {
 			check(oneIn, func(r Rate) bool { return r.wantsRun(r.Runs <= affordable) })
+			check(oneIn, func(r Rate) bool { return r.wantsRun(r.Runs <= affordable) && r != steadyStall })
 		}
 	}
 	require.Greater(t, worst, 0.009, "a retest makes more runs than the promise needs")

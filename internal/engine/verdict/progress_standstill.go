@@ -39,3 +39,29 @@ func (c *commitWatch) expired(p *progress) bool {
 	}
 	return false
 }
+
+// serviceWatch detects a program that has never served one kind of request in a run without faults, although its leader
+// lasts and replicates. It needs no election and has nothing to recover from, so no extension of the wait applies.
+type serviceWatch struct {
+	// step is the new client's step, or "" unless that alone has been missing in one term since a time.
+	step  string
+	term  raftdef.Term
+	since time.Duration
+}
+
+// expired reports whether the new client has waited at one step for the whole bound.
+func (s *serviceWatch) expired(p *progress) bool {
+	r := p.r
+	if want := r.expect.liveness; want != nil && want.Within != 0 || p.probe == nil || !p.onWire() ||
+		len(r.play.World.Faults().All()) > 0 {
+		return false
+	}
+	if outage, _ := r.play.Workload().Unserved(); !outage.Never || p.lostRepeatsTime() > 0 {
+		return false
+	}
+	step, term := p.stall().fields.Name, p.wire(p.nodes[0]).Term
+	if step == "" || step != s.step || term != s.term {
+		*s = serviceWatch{step, term, r.Now()}
+	}
+	return r.Now()-s.since >= r.startup()+progressRounds*p.round(p.nodes, p.latency(p.nodes))
+}

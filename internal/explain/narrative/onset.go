@@ -26,6 +26,8 @@ type Onset struct {
 	// inspects or changes the stuck cluster need not run further.
 	Settled   uint64
 	SettledAt time.Duration
+	// CureAt is the time for experiments. It precedes SettledAt if commits go on while a client waits in vain.
+	CureAt time.Duration
 	// End is the last time at which the recording shows the stall.
 	End time.Duration
 	// Goal is the missing progress.
@@ -118,6 +120,12 @@ func findOnset(q query, v *Violation) *Onset {
 	}
 	settled := &q.Events[q.until(settlingTime(q, v, o), v.at)]
 	o.Settled, o.SettledAt, o.Impeded = settled.ID, settled.At, impeded(q, o.Nodes, v.at)
+	o.CureAt = o.SettledAt
+	if v.Property == script.Progress && v.Fields.Stall == failure.StallUnserved && v.Fields.Name != "" {
+		regardless := *o
+		regardless.since = 0
+		o.CureAt = min(o.CureAt, settlingTime(q, v, &regardless))
+	}
 	o.Absent = failure.Without(absentVoters(q, v.at), o.Nodes)
 	return o
 }
