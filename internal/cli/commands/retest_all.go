@@ -63,6 +63,9 @@ func retestAll(ctx context.Context, s console.Streams, paths []string, f *retest
 	}
 	d := retest.Decide(r.results, r.notKept, r.remember(),
 		obligation.Completed(obligation.Command, ctx.Err() == nil))
+	if err := render.Overrule(ctx, s.ForReport(f.json), d, known); err != nil {
+		return err
+	}
 	r.printTotals(ctx, d)
 	return console.End(console.ExitOf(d))
 }

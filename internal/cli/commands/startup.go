@@ -3,11 +3,10 @@ package commands
 import (
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
-	"raftsim/internal/engine/verdict"
+	"raftsim/internal/cli/render"
 )
 
 // guardStartup keeps the commands that judge a subject from passing after its start-up check has failed.
@@ -25,7 +24,7 @@ func guardStartup(s console.Streams, root *cobra.Command) {
 				}
 				return own(cmd, args)
 			}
-		case "run", "replay", "retest": // the user needs them to examine that failure
+		case "run", "replay": // their verdicts allow for it, but some views, such as --step, have none
 			cmd.RunE = func(cmd *cobra.Command, args []string) error {
 				if err := own(cmd, args); console.CodeOf(err) != console.ExitPass {
 					return err
@@ -46,11 +45,5 @@ func checkStartup(s console.Streams, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	failed, err := assess.StartupFailure(cmd.Context(), s.Subject, known)
-	if failed == nil {
-		return err
-	}
-	s.SayVerbatimf("%s\n  replay: %s\nFAIL: %s (in the start-up check)\n",
-		failed.Line(), s.ForUser(verdict.ReplayCommand(failed)), failed.ID)
-	return console.Exit(console.ExitViolation)
+	return render.StartupFailure(cmd.Context(), s, known)
 }

@@ -21,4 +21,8 @@ func TestLabRunsInAGoTest(t *testing.T) {
 	under, err := server.OpenLab(t.Context(), lab.WriteSolution(t))
 	require.NoError(t, err)
 	suite.Scenario(t, "cases/election", scenarios.Options{Subject: under})
+
+	const deposed = "!ok || rf.currentTerm != args.Term {"
+	_, err = server.OpenLab(t.Context(), lab.WriteCoded(t, deposed, deposed+"\nif ok { rf.GetState() }"))
+	require.ErrorContains(t, err, "is blocked", "a scenario with one leader would pass")
 }

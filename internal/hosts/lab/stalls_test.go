@@ -14,8 +14,8 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 	raftsim := buildCommand(t)
 	const deposed = "!ok || rf.currentTerm != args.Term {"
 	locksTwice := writeCoded(t, deposed, deposed+"\nif ok { rf.GetState() }")
-	require.Regexp(t, `(?s)in the start-up check: n\d is blocked.* --failure no-panic/call-blocked`,
-		raftsim(t, 1, locksTwice, "run cases/election --seed 1"))
+	require.Regexp(t, `(?s)in the start-up check: n\d is blocked.*\nreplay: .* --failure no-panic/call-blocked\n`,
+		raftsim(t, 1, locksTwice, "run cases/election --seed 1 --first"))
 
 	t.Run("no command passes", func(t *testing.T) {
 		dir := t.TempDir()
@@ -24,8 +24,16 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 		})
 		short := filepath.Join(dir, "src", "short.yaml")
 		for _, line := range []string{"fuzz --time 1m", "sweep " + short, "replay --seed 1 " + short} {
-			require.Contains(t, raftsim(t, 1, locksTwice, line), "FAIL: no-panic/call-blocked (in the start-up check)", line)
+			out := raftsim(t, 1, locksTwice, line)
+			require.Contains(t, out, "FAIL: no-panic/call-blocked (in the start-up check)", line)
+			require.NotRegexp(t, "PASS|INCOMPLETE", out)
 		}
+	})
+
+	t.Run("an early answer stands under the early commit", func(t *testing.T) {
+		half := writeCoded(t, "copies[(len(copies)-1)/2]", "copies[len(copies)/2]")
+		require.Regexp(t, `(?s)answered-before-commit.*FAIL: committed-entries/not-acknowledged \(`,
+			raftsim(t, 1, half, "run rules/majority-commits rules/majority-elects rules/follower-commits --seed 1"))
 	})
 
 	retries := writeCoded(t, "reply.ConflictIndex))", "reply.ConflictIndex+1))\nrf.replicate(p)")

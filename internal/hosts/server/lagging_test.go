@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
@@ -38,7 +39,7 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 	require.True(t, under.Capabilities().Has(capability.Digests))
 
 	generated.Text = []byte(diverged)
-	under, notes, err = generated.Open(t.Context())
+	under, notes, err = generated.Open(survey.ReportingBugs(t.Context()))
 	require.NoError(t, err)
 	require.Contains(t, notes, "in the start-up check: the replicas do not agree")
 	require.NotEmpty(t, under.Capabilities().StartupCase)

@@ -1,11 +1,13 @@
 package server_test
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,6 +16,7 @@ import (
 	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/activity"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
@@ -56,18 +59,21 @@ func TestBugInTheStartupCheckIsAFailure(t *testing.T) {
 		"missing-key": {"progress", `^At \S+, n\d logs an uncaught KeyError: 'k\d+' \(threads.py:\d+\)`, "data[key]"},
 		"typo":        {"no-panic", "NameError", "myself"},
 	}
-	bugs := []string{"deadlock", "typo"}
+	bugs := []string{"deadlock", "typo", "no-wake-up"}
 	if tier.Includes(t, tier.All) { // a leader keeps sending heartbeats throughout these stalls
-		bugs = append(bugs, "no-wake-up", "entry-term", "missing-key")
+		bugs = append(bugs, "entry-term", "missing-key")
 	}
 	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {
-			o, want := open(t, threadsServer(t), bug), all[bug]
+			under, _, err := project.OpenContext(survey.ReportingBugs(t.Context()), threadsServer(t), bug)
+			require.NoError(t, err)
+			o, want := scenarios.Options{Subject: under}, all[bug]
 			caps := o.Subject.Capabilities()
 			require.False(t, caps.Has(capability.CAS), "the client has none")
 			f, r := runSeed(t, o, caps.StartupCase, caps.StartupSeed)
 			require.Equal(t, want.check, r.Property, r.Line())
 			require.Equal(t, want.where != "", r.Fields.Traceback != "", r.Fields.Traceback)
+			require.Less(t, r.Virtual, time.Minute, "a stall without faults needs no extended wait")
 			if want.summary == "" {
 				return
 			}
@@ -81,6 +87,47 @@ func TestBugInTheStartupCheckIsAFailure(t *testing.T) {
 	}
 }
 
+// phaseContext is canceled once the start-up check is in a phase.
+type phaseContext struct {
+	context.Context
+	cancel context.CancelFunc
+	meter  *activity.Meter
+	phase  string
+}
+
+func (c phaseContext) Err() error {
+	if strings.HasPrefix(c.meter.Describe(), c.phase) {
+		c.cancel()
+	}
+	return c.Context.Err()
+}
+
+func TestInterruptedStartupCheckReturnsNoSubject(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, phase := range []string{"timing elections", "repeating a failure"} {
+		meter := new(activity.Meter)
+		ctx, cancel := context.WithCancel(survey.ReportingBugs(activity.With(t.Context(), meter)))
+		_, _, err := project.OpenContext(phaseContext{ctx, cancel, meter, phase}, threadsServer(t), "exit-when-deposed")
+		cancel()
+		require.ErrorIs(t, err, context.Canceled, phase)
+		require.NotErrorAs(t, err, new(*survey.Error), "there is no run to replay")
+	}
+}
+
+func TestInterruptedSearchForLinesBlamesNoProgram(t *testing.T) {
+	tier.Require(t, tier.CI)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	o := open(t, threadsServer(t), "exit-when-deposed")
+	o.Canceled = ctx.Err
+	caps := o.Subject.Capabilities()
+	f, r := runSeed(t, o, caps.StartupCase, caps.StartupSeed)
+	again := f.Again(&r, o)
+	x := again.Draft()
+	cancel()
+	require.Contains(t, again.Where(&x).Missing, "interrupted")
+}
+
 func TestMistakeInTheServerFileIsNoFailure(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, edit := range [][]string{{"^OK ", "^FINE "}, {"SET ", "PUT "}, {`peer: "{ip}"`, `peer: "x{name}"`}} {
@@ -90,7 +137,9 @@ func TestMistakeInTheServerFileIsNoFailure(t *testing.T) {
 		_, err = failed.Subject()
 		require.NoError(t, err)
 	}
-	_, err := project.Open(threadsServer(t, "kept", "lost"))
+	_, err := project.Open(threadsServer(t), "early-deadlock")
+	require.ErrorContains(t, err, "opened no TCP connection to each other), so raftsim cannot tell a deadlock")
+	_, err = project.Open(threadsServer(t, "kept", "lost"))
 	require.ErrorContains(t, err, "threads.yaml:5")
 }
 

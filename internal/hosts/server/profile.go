@@ -90,6 +90,9 @@ type StartupBug struct {
 	// Case and Seed name a run that fails too, if one was found.
 	Case string
 	Seed uint64
+	// Fatal is set if the check has returned an error. Otherwise the cluster has worked, and the bug has only cut the
+	// measurements short.
+	Fatal bool
 }
 
 // EarlyAnswer is a response that accepts a write without promising its commit.

@@ -164,8 +164,7 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 		name, situation := revealing[bug][0], revealing[bug][1]
 		t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {
 			t.Parallel()
-			under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
-			require.NoError(t, err)
+			under := withFlags(t, file, "-bug="+bug, "-quirk="+habit).Subject
 			for seed := uint64(1); seed <= *matrixSeeds; seed++ {
 				if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {
 					require.Zero(t, r.Rules[0].Count(situation), "seed %d: %s", seed, r.Rules[0].Counts())

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -26,8 +27,12 @@ func (r *recordedTest) Errorf(format string, args ...any) { r.text += fmt.Sprint
 func TestStartupCheckPointsToTheServersBug(t *testing.T) {
 	t.Parallel()
 	file := buildServer(t)
-	under, err := server.Open(file, "-members", "-bug=apply-panics")
+	under, _, err := server.OpenContext(survey.ReportingBugs(t.Context()), file, "-members", "-bug=apply-panics")
 	require.NoError(t, err)
+	// Any other caller could run only scenarios that pass. It gets the error, even if the profile is cached.
+	_, err = server.Open(file, "-members", "-bug=apply-panics")
+	require.ErrorContains(t, err, "look for a bug in the server")
+	require.ErrorContains(t, err, "raftsim replay cases/election --seed 1")
 	// The request's own scenario ends before the first entry.
 	short, err := scenarios.Parse("short.yaml", []byte("name: short\nduration: 1ms\ntimeline: [{at: 0s, crash: all}]\n"))
 	require.NoError(t, err)

@@ -2,6 +2,8 @@ package survey
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
@@ -12,6 +14,19 @@ import (
 
 // reproductionSeeds is the number of seeds of each case that may repeat a failure of the start-up check.
 const reproductionSeeds = 2
+
+type reportsBugsKey struct{}
+
+// ReportingBugs returns a context for a caller that reports the run of [server.StartupBug] as a failure. Only such a
+// caller gets a subject from a check that has failed, because other runs of that subject may pass.
+func ReportingBugs(ctx context.Context) context.Context {
+	return context.WithValue(ctx, reportsBugsKey{}, true)
+}
+
+// withholds reports whether the caller must get an error instead of a subject with this profile.
+func (s *survey) withholds(found *server.Profile) bool {
+	return found.Bug.Fatal && s.ctx.Value(reportsBugsKey{}) == nil
+}
 
 // Error is a failed start-up check that the server file may have caused.
 type Error struct {
@@ -42,6 +57,11 @@ func (s *survey) reproduce(found server.Profile, outcome error) (server.Profile,
 	found.Notef("in the start-up check: %.300s", found.Bug.Symptom)
 	if found.Bug.Case == "" {
 		return found, cmp.Or(outcome, s.ctx.Err())
+	}
+	found.Bug.Fatal = outcome != nil
+	if s.withholds(&found) {
+		return found, fmt.Errorf("%w\nfor an explanation, run raftsim replay %s --seed %d with --server, --compose or --lab",
+			outcome, found.Bug.Case, found.Bug.Seed)
 	}
 	return found, nil
 }

@@ -65,7 +65,7 @@ func (s *survey) checkOnce() (server.Profile, capability.Memo, error) {
 		return server.Profile{}, nil, err
 	}
 	entry := runcache.Open[server.Profile]("start-up", append(s.desc.CacheKey(), restrictions)...)
-	if found, ok := entry.Load(); ok && s.ctx.Err() == nil {
+	if found, ok := entry.Load(); ok && s.ctx.Err() == nil && !s.withholds(&found) { // errors are not cached
 		return found, memo{entry}, nil
 	}
 	var certificates certificateFiles

@@ -28,6 +28,8 @@ def observe(other):
     global term, vote, role
     if other > term:
         if role == "leader":
+            if bug == "exit-when-deposed":
+                os._exit(1)
             reset_timer()
         term, vote, role = other, None, "follower"
         save()
@@ -161,6 +163,8 @@ while True:
         reset_timer()
         if role != "leader":
             term, vote, role, votes = term + 1, me, "candidate", [myself if bug == "typo" else me]
+            if bug == "early-deadlock":
+                lock.acquire()
             save()
             for peer in peers:
                 spawn(ask, peer, term, votes)

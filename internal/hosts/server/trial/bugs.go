@@ -126,10 +126,9 @@ func (u *Trial) symptom(failed *Error) string {
 		return u.symptoms.loop.Error()
 	case failed != nil && !generated && (u.servedAt > 0 || failed.Separation != nil && failed.Separation.Certain):
 		// The file says how to form the cluster, and has the commands of the rehearsal.
+	case u.blockedCall() != nil:
+		return u.blockedCall().Error()
 	case f != nil:
-		if blocked, ok := errors.AsType[*failure.Error](f.Err); ok {
-			return blocked.Error()
-		}
 		if !generated && failed == nil && !u.found.CutShort {
 			return "" // an exit at the final restart may be due to the arguments, and is left to the scenarios
 		}
@@ -147,6 +146,16 @@ func (u *Trial) symptom(failed *Error) string {
 		return u.stall()
 	}
 	return ""
+}
+
+// blockedCall returns the deadlock at which a lab's monitor has stopped the trial, or nil.
+func (u *Trial) blockedCall() *failure.Error {
+	f := u.world.Failure()
+	if f == nil {
+		return nil
+	}
+	blocked, _ := errors.AsType[*failure.Error](f.Err)
+	return blocked
 }
 
 // crashed reports whether an exit is the server's own doing. Until Raft's messages arrive, a wrong address or argument

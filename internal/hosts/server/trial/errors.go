@@ -82,6 +82,9 @@ func (d *Trial) giveUp(n *server.Node, problem error) error {
 	obstacles, output := d.obstacles(), outputOf(n)
 	if step := d.consensus.missingStep(); step != "" && d.decoder.Trouble() == "" {
 		obstacles = "\n" + step + obstacles
+	} else if why := d.undecoded(); why != nil && d.decoder != nil && d.leavesUnanswered() {
+		obstacles = fmt.Sprintf("\nno Raft message was decoded (%v), so raftsim cannot tell a deadlock from a wrong "+
+			"address or request%s", why, obstacles)
 	}
 	return d.Broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.watchdog.locateLoop(), output))
 }

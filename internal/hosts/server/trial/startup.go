@@ -36,6 +36,9 @@ func Check(ctx context.Context, s *server.Description, assumed server.Profile, c
 	u.symptoms.retries = &retry.Decoded{}
 	err = u.start()
 	u.noteBug(err)
+	if err == nil && u.blockedCall() != nil {
+		err = u.Failure()
+	}
 	return *u.found, err
 }
 
