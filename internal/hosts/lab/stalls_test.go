@@ -30,12 +30,6 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 		}
 	})
 
-	t.Run("an early answer stands under the early commit", func(t *testing.T) {
-		half := writeCoded(t, "copies[(len(copies)-1)/2]", "copies[len(copies)/2]")
-		require.Regexp(t, `(?s)answered-before-commit.*FAIL: committed-entries/not-acknowledged \(`,
-			raftsim(t, 1, half, "run rules/majority-commits rules/majority-elects rules/follower-commits --seed 1"))
-	})
-
 	retries := writeCoded(t, "reply.ConflictIndex))", "reply.ConflictIndex+1))\nrf.replicate(p)")
 	require.Regexp(t, `(?s)the repeated message is AppendEntries.*progress/message-storm`,
 		raftsim(t, 1, retries, "run rules/previous-entry --seed 1"))

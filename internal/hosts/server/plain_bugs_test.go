@@ -87,6 +87,11 @@ func TestBugInTheStartupCheckIsAFailure(t *testing.T) {
 	}
 }
 
+// untimedServer has no timeouts in its file, so its start-up check deposes leaders to measure them.
+func untimedServer(t *testing.T) string {
+	return threadsServer(t, "election_timeout: 300ms..600ms\n", "")
+}
+
 // phaseContext is canceled once the start-up check is in a phase.
 type phaseContext struct {
 	context.Context
@@ -107,7 +112,7 @@ func TestInterruptedStartupCheckReturnsNoSubject(t *testing.T) {
 	for _, phase := range []string{"timing elections", "repeating a failure"} {
 		meter := new(activity.Meter)
 		ctx, cancel := context.WithCancel(survey.ReportingBugs(activity.With(t.Context(), meter)))
-		_, _, err := project.OpenContext(phaseContext{ctx, cancel, meter, phase}, threadsServer(t), "exit-when-deposed")
+		_, _, err := project.OpenContext(phaseContext{ctx, cancel, meter, phase}, untimedServer(t), "exit-when-deposed")
 		cancel()
 		require.ErrorIs(t, err, context.Canceled, phase)
 		require.NotErrorAs(t, err, new(*survey.Error), "there is no run to replay")
@@ -118,7 +123,7 @@ func TestInterruptedSearchForLinesBlamesNoProgram(t *testing.T) {
 	tier.Require(t, tier.CI)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o := open(t, threadsServer(t), "exit-when-deposed")
+	o := open(t, untimedServer(t), "exit-when-deposed")
 	o.Canceled = ctx.Err
 	caps := o.Subject.Capabilities()
 	f, r := runSeed(t, o, caps.StartupCase, caps.StartupSeed)
