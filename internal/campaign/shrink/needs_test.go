@@ -28,3 +28,19 @@ func TestNeedsNamesFaultsByTheirLines(t *testing.T) {
 		require.Equal(t, c.want, shrink.Needs(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}), c)
 	}
 }
+
+func TestNeedsNamesAJoinWithoutWhichAnotherFailureOccurs(t *testing.T) {
+	f, err := scenarios.Parse("x.yaml", []byte(`name: x
+duration: 3s
+cluster: {nodes: 3}
+timeline:
+- {at: 1s, join: n4}
+- {at: 1s, join: n5}
+- {at: 2s, crash: [n1, n2]}
+- {at: 2s, disk: {sync: 2s}}
+clients: {count: 1, rate: 20/s}
+expect: {during: 2500ms..3s, commits: ">= 1"}`))
+	require.NoError(t, err)
+	require.Contains(t, shrink.Needs(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}),
+		"`join` in line 5 and in line 6, without which the run fails differently")
+}
