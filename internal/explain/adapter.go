@@ -1,8 +1,12 @@
 package explain
 
 import (
+	"slices"
+
 	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 )
 
 const retireAdvice = "if your host shuts a removed node down, or ticks only members, the adapter must too: " +
@@ -20,8 +24,19 @@ var adapterDuties = map[string]string{
 }
 
 func (p *Replay) adapterAdvice(v *narrative.Violation) []string {
-	if advice, ok := adapterDuties[v.Code]; ok && p.o.Subject.Ticks() {
+	unfounded := v.Code == failure.ConfigsDiffer.Code && !hasJoiner(p.recording())
+	if advice, ok := adapterDuties[v.Code]; ok && p.o.Subject.Ticks() && !unfounded {
 		return []string{advice}
 	}
 	return nil
+}
+
+// hasJoiner reports whether a node has started that is no founder, or that the timeline has asked to join again.
+func hasJoiner(r *recording.Run) bool {
+	return slices.ContainsFunc(r.Events, func(e recording.Event) bool {
+		return e.Kind == recording.Boot && int(e.Node) > r.Scenario.Cluster.Nodes
+	}) || slices.ContainsFunc(r.Actions, func(a recording.Action) bool {
+		_, joins := a.Scripted().(script.Join)
+		return joins
+	})
 }

@@ -82,7 +82,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		"lost vote requests": {
 			file: scenario("{at: 1s, crash: leader}, {at: 1s, cut: {from: all, to: all, messages: [RequestVote]}}",
 				commits, ""),
-			cause: narrative.NoWinner, says: "did not receive enough votes", keeps: []string{"crash", "cut"},
+			cause: narrative.NoWinner, says: "had not won term", keeps: []string{"crash", "cut"},
 		},
 		"outage at a random time": {
 			file:  scenario("{at: 1s..1100ms, for: 1s, pause: all}", `{downtime: "< 800ms"}`, ""),
@@ -104,7 +104,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		},
 		"slow state machine": {
 			file:  scenario("{at: 1s, apply: 500ms, on: n2}", `{during: 1s..3s, lag: "< 10"}`, ""),
-			cause: narrative.SlowApply, says: "because n2 is slow to apply", keeps: []string{"apply"},
+			cause: narrative.SlowApply, says: "because n2 has not applied all", keeps: []string{"apply"},
 		},
 		"snapshot loop": {
 			file: scenario("{during: 500ms..1s, crash: follower}", "{replicas: identical}",

@@ -52,6 +52,7 @@ func requireTier(t *testing.T, needed tier.Tier) {
 func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 	requireTier(t, tier.CI)
 	c := open(t)
+	c.UsePrebuilt(switchedOn(t)) // TestStoredRunsCatchEveryMutant covers the separate builds
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	for _, name := range explainedByDefault {
@@ -91,9 +92,13 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 			// Before it nothing can be seen to differ, and by the end something can.
 			same := func(event string) bool { return replay(broken, "--event", event) == replay(shipped, "--event", event) }
 			require.True(t, event == 1 || same(strconv.FormatUint(event-1, 10)), "the two cores part before event %d:\n%s", event, text)
-			last := ends.FindAllStringSubmatch(text, -1)
+			differs := func(explanation string) bool {
+				steps := ends.FindAllStringSubmatch(explanation, -1)
+				return !same(steps[len(steps)-1][1])
+			}
 			if !strings.Contains(m[0], "different files on disk") { // --event prints no files
-				require.False(t, same(last[len(last)-1][1]), text)
+				// Only the details have a step for the end of a stall.
+				require.True(t, differs(text) || differs(replay(broken, "--details")), text)
 			}
 			t.Logf("%s: %s", catch.Detail, m[0])
 		})

@@ -32,6 +32,7 @@ func TestStatementsAboutMutants(t *testing.T) {
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			mutant, _, shaped := strings.Cut(name, ":")
 			verify := exec.CommandContext(t.Context(), command)
 			verify.Env = append(os.Environ(), switched.Variable+"="+mutant, statements.Variable+"="+runs[name])

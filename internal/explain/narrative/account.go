@@ -89,7 +89,23 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 		}
 	}
 	slices.Sort(places)
-	return places
+	return slices.DeleteFunc(slices.Clone(places), func(i int) bool {
+		if f.Events[i].Kind == recording.Check { // the headline has its message, and the state of the nodes its time
+			return f.replaced[i] != "" && len(f.notes[i]) == 0 && len(places) > 1 && v.unavailable()
+		}
+		return ranks[i] != deciding && f.repeatsAction(i, places)
+	})
+}
+
+// repeatsAction reports whether a test has only repeated, between two events, the previous action among some steps.
+func (f *finder) repeatsAction(i int, places []int) bool {
+	for _, k := range slices.Backward(places[:slices.Index(places, i)]) {
+		if f.Events[k].Kind == recording.Script {
+			return len(f.notes[i])+len(f.notes[k]) == 0 && f.Sentence(i) == f.Sentence(k) &&
+				!f.changesAny(i, func(was, is state) bool { return was != is }) && f.Events[i].ID == f.Events[i-1].ID
+		}
+	}
+	return false
 }
 
 // faultEnds maps the start of each fault that has ended by an event to its end, where neither event has another action.

@@ -208,12 +208,7 @@ func whyNoVote(f *finder, id, voter raftdef.NodeID, asked []raftdef.NodeID, rout
 	}
 	if !slices.Contains(asked, voter) {
 		f.claim(none{kinds: campaigning, from: id, to: voter, since: since})
-		text := fmt.Sprintf("%v asks only %s for votes and never %v", id, words.List(asked), voter)
-		if f.WasLearner(voter, at) && !f.campaigned(voter, since, at) {
-			return fmt.Sprintf("%v still acts as a learner, although its promotion was acknowledged: it never campaigns, "+
-				"and %s", voter, text)
-		}
-		return text
+		return fmt.Sprintf("%v asks only %s for votes and never %v", id, words.List(asked), voter)
 	}
 	for _, c := range routes {
 		if c.route == (route{from: id, to: voter, election: true}) {
@@ -223,7 +218,7 @@ func whyNoVote(f *finder, id, voter raftdef.NodeID, asked []raftdef.NodeID, rout
 	return ""
 }
 
-// refusedVotes diagnoses a voter that rejects, in term after term, the only candidate, whose log is as new as its own.
+// refusedVotes diagnoses a voter that rejects, in term after term, the only candidate, and has shown no newer log.
 func refusedVotes(f *finder, v *Violation) Diagnosis {
 	refusals, last := map[raftdef.NodeID]int{}, map[raftdef.NodeID]int{}
 	for _, e := range f.elections(v.since, v.at) {
@@ -251,22 +246,11 @@ func refusedVotes(f *finder, v *Violation) Diagnosis {
 			f.add(f.CausedBy(last[id]), cause)
 			f.add(last[id], cause)
 			f.claim(atLeast{refusals[id], messages{kinds: voteReplies, from: id, says: saysNo}})
-			why := fmt.Sprintf("in %d terms %v refused its vote to the only candidate, whose log was as up to date as its own",
-				refusals[id], id)
+			why := fmt.Sprintf("in %d terms %v refused its vote to the only candidate", refusals[id], id)
 			return stalled(NoWinner, why+f.counted(v.since, v.at), words.Grants)
 		}
 	}
 	return Diagnosis{}
-}
-
-// lastTally gives the votes that the last candidate received, as a clause to append, or "".
-func lastTally(q query, all []election, at int) string {
-	if len(all) == 0 || !q.decoded(at) {
-		return ""
-	}
-	c := &all[len(all)-1].candidates[0]
-	_, voters := votesReceived(q, c, at)
-	return fmt.Sprintf(": in term %d, %v had the votes of %s", c.Term, c.ID, words.List(voters))
 }
 
 // often is how many times something has to happen to be why nobody is elected.

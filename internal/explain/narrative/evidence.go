@@ -49,7 +49,7 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		d.Text = fmt.Sprintf("%v has just received a reply to a request that it sent before restarting", e.Node)
 		return d
 	}
-	overtaken := false
+	overtaken, left := false, max(e.Cause, replyWritten(f.query, i))
 	for k := i - 1; k > sent; k-- {
 		switch o := &f.Events[k]; {
 		case o.Kind == recording.Boot && o.Node == e.From:
@@ -65,7 +65,7 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 				d.Text = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
 			}
 			return d
-		case o.Cause > e.Cause:
+		case o.Cause > left:
 			overtaken = true
 		}
 	}
@@ -73,6 +73,23 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		f.note(i, fmt.Sprintf("this message was overtaken by later messages from %v", e.From))
 	}
 	return d
+}
+
+// replyWritten returns the ID of the last event in which a decoded reply can have left, or 0 for another message. The
+// recorded cause of such a reply is the arrival of its request, which may be much earlier.
+func replyWritten(q query, arrival int) uint64 {
+	e := &q.Events[arrival]
+	var reply *recording.Transmission
+	for k, t := range slices.Backward(q.trafficUpTo(arrival)) {
+		switch {
+		case t.From != e.From || t.To != e.Node || !t.Kind.IsReply():
+		case t.Delivered && t.Event == arrival:
+			reply = &q.Traffic[k]
+		case !t.Delivered && reply != nil && t.Kind == reply.Kind && t.Term == reply.Term && t.Append == reply.Append:
+			return q.Events[t.Event].ID
+		}
+	}
+	return 0
 }
 
 func isReply(e *event) bool {
@@ -161,14 +178,13 @@ func misfit(f *finder, i int) bool {
 	case was.Decoded && was.LastIndex < index: // a deposed leader may hold entries that it never sent
 		f.note(i, fmt.Sprintf("%v's messages show its log only up to index %d, not entry %d of term %d",
 			e.Node, was.LastIndex, index, term))
-		if led := f.lastLed(t, term, i); led != 0 {
-			f.note(i, fmt.Sprintf("as leader of term %d it may have appended an entry of its own at that index", led))
-		}
 	case was.LastIndex == 0 && index > 0:
 		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, index)))
 	case was.LastIndex < index:
 		f.note(i, fmt.Sprintf("on arrival %v's log ends at index %d and lacks %s",
 			e.Node, was.LastIndex, words.Entries(was.LastIndex+1, index)))
+	case has != 0 && has != term && was.Decoded:
+		f.note(i, fmt.Sprintf("%v's messages have shown term %d at index %d", e.Node, has, index))
 	case has != 0 && has != term && was.Base < index:
 		f.note(i, fmt.Sprintf("on arrival %v has an entry of term %d at index %d", e.Node, has, index))
 	default:

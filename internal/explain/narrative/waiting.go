@@ -87,6 +87,9 @@ func describeLog(s *state) string {
 func activityOf(q query, s *recording.State, at int) string {
 	switch {
 	case !s.Up:
+		if boot := q.lastBoot(s.ID, -1, at); boot >= 0 && !q.Nodes[s.ID-1].At(boot).Up {
+			return "has failed to start at " + q.timeOf(boot)
+		}
 		return "is down"
 	case s.Paused:
 		return "is paused"

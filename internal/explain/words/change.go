@@ -38,8 +38,8 @@ func Changes(was, now *raftdef.Status, who raftdef.NodeID) []string {
 		}
 	}
 	switch {
-	case now.LastIndex < was.LastIndex:
-		say("truncates its log after index %d", now.LastIndex)
+	case now.LastIndex < was.LastIndex: // it may have deleted more, and appended other entries
+		say("shortens its log from index %d to %s", was.LastIndex, Place(now.LastIndex, now.LastTerm))
 	case now.LastIndex > was.LastIndex || now.LastTerm != was.LastTerm:
 		if len(all) == 0 && now.ID != who {
 			all = append(all, fmt.Sprintf("%v's log ends at %s", now.ID, Place(now.LastIndex, now.LastTerm)))

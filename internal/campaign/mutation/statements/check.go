@@ -1,13 +1,14 @@
 // Package statements verifies the text of an explanation against the run that it describes.
 //
 // It records the run itself, and uses none of the explainer's code. Each kind of statement has a pattern, and a
-// function that recomputes it from the trace. A number or a negation that no pattern covers is an error too, so a new
-// kind of sentence needs a new row.
+// function that recomputes it from the trace. A word that no pattern covers is an error too, so a new kind of sentence
+// needs a new row.
 package statements
 
 import (
 	"fmt"
 	"regexp"
+	"regexp/syntax"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/util/lists"
 )
 
 // statement is a kind of clause. holds is nil for one that states nothing about the run, such as a quoted setting.
@@ -38,6 +40,11 @@ type scope struct {
 	line    string
 	// from and to bound the period over which the line counts.
 	from, to int64
+	// step is set for the line of an event, and section is the title above the line.
+	step    bool
+	section string
+	// shown is the last event of the text whose effects the state section must have.
+	shown int64
 }
 
 const (
@@ -52,46 +59,91 @@ var placeholders = strings.NewReplacer(
 
 func compile(pattern string) *regexp.Regexp { return regexp.MustCompile(placeholders.Replace(pattern)) }
 
-var table = sync.OnceValues(func() (rows []statement, patterns []*regexp.Regexp) {
-	rows = slices.Concat(eventStatements, stateStatements, periodStatements, causeStatements, quotations)
-	for _, row := range rows {
-		patterns = append(patterns, compile(row.pattern))
+// matcher is a row's pattern, with a text that each match contains. Trying every pattern would cost more than the run.
+type matcher struct {
+	literal string
+	pattern func() *regexp.Regexp
+}
+
+var patterns = sync.OnceValue(func() map[string]*matcher {
+	all := map[string]*matcher{}
+	for _, row := range allRows() {
+		m := &matcher{pattern: sync.OnceValue(func() *regexp.Regexp { return compile(row.pattern) })}
+		if tree, err := syntax.Parse(row.pattern, syntax.Perl); err == nil {
+			m.literal = requiredText(tree)
+		}
+		all[row.pattern] = m
 	}
-	return rows, patterns
+	return all
 })
 
+var placeholder = regexp.MustCompile(`\{\w+\}?`)
+
+// requiredText returns the longest text of a pattern that is outside its groups and placeholders.
+func requiredText(tree *syntax.Regexp) (longest string) {
+	texts := []string{}
+	switch tree.Op {
+	case syntax.OpLiteral:
+		texts = placeholder.Split(string(tree.Rune), -1)
+	case syntax.OpConcat:
+		for _, part := range tree.Sub {
+			texts = append(texts, requiredText(part))
+		}
+	}
+	for _, text := range texts {
+		if len(text) > len(longest) && !strings.ContainsAny(text, "{}") {
+			longest = text
+		}
+	}
+	return longest
+}
+
+func allRows() []statement {
+	return slices.Concat(eventStatements, actionStatements, stateStatements, periodStatements, causeStatements,
+		verdictStatements, listStatements, premises, quotations)
+}
+
 var (
-	stepLine    = compile(`^ *{t}  #{d} +(.*)`)
-	stateTitle  = compile(`(?m)^state at {t}:`)
-	period      = compile(`\(counted from {t} to {t}\)`)
-	subjects    = compile(`(?:^|: )(?:client \d+ asks |the scenario fires )?{n}`)
-	sharedState = compile(`^each of {nodes}( .*)`)
-	nodeName    = compile(`\bn{d}\b`)
-	checkable   = regexp.MustCompile(`\b(\d|(no|not|never|none|nothing|neither|cannot|only)\b)`)
+	stepLine      = compile(`^ *{t}  #{d} +(.*)`)
+	stateTitle    = compile(`(?m)^state (?:at|(just before)) {t}:`)
+	period        = compile(`\(counted from {t} to {t}\)`)
+	subjects      = compile(`(?:^|: )(?:client \d+ asks |the scenario fires )?{n}`)
+	sharedState   = compile(`^each of {nodes}( .*)`)
+	entryPosition = regexp.MustCompile(`^line [^ ]*: `)
+	nodeName      = compile(`\bn{d}\b`)
+	// connectives join clauses, and state nothing by themselves.
+	connectives = regexp.MustCompile(`\b(and|then|but|because|although|while|after|earlier|it|n\d+)\b|[^\pL\d]`)
+	seriesLine  = compile(`^{n} to {nodes}: `)
 	fractions   = regexp.MustCompile(`\b(\d+)\.\d{3,}(ms)\b|(\d\.\d{3})\d+(s)\b`)
 	// otherSections have no statements about this run: they quote output, give advice, or report other runs.
-	otherSections = regexp.MustCompile(`^(experiments|advice|numbering|in the Raft library|last output|latest commands|` +
-		`steps that fail)`)
+	otherSections = regexp.MustCompile(`^(experiments|advice|numbering|in the Raft library|last output|latest ` +
+		`commands|steps that fail)`)
 )
 
 // Check returns the statements of an explanation that are false, or that it cannot check. rule is the explanation's
 // citation of the paper.
 func (t *Trace) Check(text, rule string) (problems []string) {
-	end, skip := int64(t.Result.At), false
+	end, section, before := int64(t.Result.At), "", false
 	if m := stateTitle.FindStringSubmatch(text); m != nil {
-		end = valueOf(m[1])
+		end, before = valueOf(m[2]), m[1] != ""
 	}
+	whole := scope{Trace: t, moment: moment{at: end}, to: end}
+	problems = whole.apply(premises, text, text, []byte(text))
 	for line := range strings.Lines(strings.Replace(text, rule, "", 1)) {
 		if !strings.HasPrefix(line, " ") {
-			skip = otherSections.MatchString(line)
+			section = line
 		}
-		s := scope{Trace: t, moment: moment{at: end}, to: end}
+		s := whole
 		if m := stepLine.FindStringSubmatch(line); m != nil {
-			s.at, s.id, line = valueOf(m[1]), valueOf(m[2]), m[3]
+			s.at, s.id, s.step, line = valueOf(m[1]), valueOf(m[2]), true, m[3]
 			if !s.isOnTime() {
 				problems = append(problems, fmt.Sprintf("false: event %d is not at %s", s.id, m[1]))
 			}
+			if !before && s.at <= end && !strings.HasPrefix(line, "the check fails") {
+				whole.shown = s.id
+			}
 		}
+		s.section = section
 		if m := period.FindStringSubmatch(line); m != nil {
 			s.from, s.to = valueOf(m[1]), valueOf(m[2])
 		}
@@ -100,7 +152,7 @@ func (t *Trace) Check(text, rule string) (problems []string) {
 			for _, node := range nodeName.FindAllString(m[1], -1) {
 				problems = append(problems, s.checkLine(node+m[2])...)
 			}
-		} else if !skip {
+		} else if !otherSections.MatchString(section) {
 			problems = append(problems, s.checkLine(line)...)
 		}
 	}
@@ -113,29 +165,64 @@ func (s *scope) isOnTime() bool {
 	return s.timeOf(s.id) <= s.at+rounding && (s.id >= last(s.events).id || s.at <= s.timeOf(s.id+1)+rounding)
 }
 
-func (s *scope) checkLine(line string) (problems []string) {
+func (s *scope) checkLine(line string) []string {
 	own := s.withoutVerdict(line)
+	rows := slices.Concat(stateStatements, periodStatements, causeStatements, quotations)
+	switch {
+	case strings.HasPrefix(s.section, "other faults"), strings.HasPrefix(s.section, "activities"):
+		rows = listStatements
+	case s.step && !seriesLine.MatchString(line): // a fact about one message need not hold for its series
+		own, rows = s.withoutVerdict(s.withoutNotes(line)), slices.Concat(eventStatements, actionStatements, rows)
+	}
 	rest := []byte(own)
-	check := func(row statement, pattern *regexp.Regexp, text string) {
-		for _, span := range pattern.FindAllStringSubmatchIndex(text, -1) {
+	problems := append(s.apply(verdictStatements, line, line, rest), s.apply(rows, line, own, rest)...)
+	if len(connectives.ReplaceAll(rest, nil)) > 0 {
+		left := strings.Join(strings.Fields(string(rest)), " ")
+		problems = append(problems, fmt.Sprintf("unchecked: %q in: %s", left, line))
+	}
+	return problems
+}
+
+// apply checks the matches of some rows in own, which is a line without its quotations, and blanks them in rest.
+func (s *scope) apply(rows []statement, line, own string, rest []byte) (problems []string) {
+	for _, row := range rows {
+		m := patterns()[row.pattern]
+		if !strings.Contains(own, m.literal) {
+			continue
+		}
+		pattern := m.pattern()
+		for _, span := range pattern.FindAllStringSubmatchIndex(own, -1) {
 			copy(rest[span[0]:], strings.Repeat(" ", span[1]-span[0]))
+			s.met = lists.AppendNew(s.met, row.pattern)
 			if row.holds != nil && !row.holds(s, s.bind(pattern, line, span)) {
 				problems = append(problems, fmt.Sprintf("false: %q in: %s", line[span[0]:span[1]], line))
 			}
 		}
 	}
-	for _, row := range verdictStatements {
-		check(row, compile(row.pattern), line)
-	}
-	rows, patterns := table()
-	for i, row := range rows {
-		check(row, patterns[i], own)
-	}
-	if checkable.Match(rest) {
-		left := strings.Join(strings.Fields(string(rest)), " ")
-		problems = append(problems, fmt.Sprintf("unchecked: %q in: %s", left, line))
-	}
 	return problems
+}
+
+// withoutNotes blanks the clauses that quote what a test has logged or injected at the time of the line.
+func (s *scope) withoutNotes(line string) string {
+	var notes []string
+	for _, l := range s.output {
+		if l.node == 0 && near(l.at, s.at) {
+			notes = append(notes, entryPosition.ReplaceAllString(l.text, ""))
+		}
+	}
+	for _, f := range s.faults {
+		if f.Text != "" && near(int64(f.Start.At), s.at) {
+			notes = append(notes, f.Text)
+		}
+	}
+	slices.SortFunc(notes, func(a, b string) int { return len(b) - len(a) })
+	line = "; " + line + ";"
+	for _, note := range notes {
+		for _, end := range []string{";", ":"} {
+			line = strings.ReplaceAll(line, "; "+note+end, "; "+strings.Repeat(" ", len(note))+end)
+		}
+	}
+	return line[2 : len(line)-1]
 }
 
 // withoutVerdict blanks the messages of the checks, which have their own tests.
@@ -162,7 +249,7 @@ func (t *Trace) withoutVerdict(line string) string {
 		quoted = append(quoted, loop)
 	}
 	slices.SortStableFunc(quoted, func(a, b string) int { return len(b) - len(a) })
-	for _, text := range append(quoted, r.Fields.Storage.Evidence) {
+	for _, text := range append(quoted, r.Fields.Storage.Evidence, r.Fields.OwnCluster()) {
 		text, _, _ = strings.Cut(text, " (paper ")
 		text, _, _ = strings.Cut(text, " (dissertation ")
 		for _, form := range []string{text, fractions.ReplaceAllString(text, "$1$2$3$4")} {
@@ -213,7 +300,8 @@ func valueOf(word string) int64 {
 // is reports whether a node's state meets a condition in the line's event, or at its time.
 func (s *scope) is(node int64, meets func(state) bool) bool {
 	if s.id == 0 {
-		return meets(s.stateAt(node, s.at-1)) || s.ever(node, func(n state) bool { return near(n.at, s.at) && meets(n) })
+		first := last(filter(s.states[node], func(n state) bool { return n.at < s.at || n.id <= s.shown && n.at <= s.at }))
+		return meets(first) || s.ever(node, func(n state) bool { return n.id > first.id && near(n.at, s.at) && meets(n) })
 	}
 	return meets(last(filter(s.states[node], func(n state) bool { return n.id <= s.id }))) ||
 		s.ever(node, func(n state) bool { return n.id == s.id && meets(n) })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/fault"
@@ -62,6 +63,10 @@ type message struct {
 	name   string
 	bytes  int64
 	failed bool
+	// expires is the index of an entry that expires sessions, or 0.
+	expires int64
+	// left is the time at which a message that has arrived was sent.
+	left int64
 }
 
 func newMessage(at moment, w *wire.Message) *message {
@@ -225,5 +230,35 @@ func (t *Trace) timeOf(id int64) int64 {
 func (t *Trace) faulted(from, to int64) bool {
 	return slices.ContainsFunc(t.faults, func(f fault.Fault) bool {
 		return near(int64(f.Start.At), from) && (to < 0 || near(int64(f.End.At), to))
+	})
+}
+
+// called selects the messages that a sentence's noun can stand for.
+func (l messages) called(noun string) messages {
+	kind, rejection := strings.CutSuffix(noun, " rejection")
+	l = l.link(0, 0, map[string][]wire.Kind{
+		"RequestVote": {wire.Vote}, "RequestPreVote": {wire.PreVote}, "InstallSnapshot": {wire.Snapshot},
+		"TimeoutNow": {wire.TimeoutNow}, "PreVoteReply": {wire.PreVoteReply}, "a heartbeat": appends,
+		"a vote": {wire.VoteReply}, "a pre-vote": {wire.PreVoteReply}, "an acknowledgement": replies,
+		"a snapshot reply": {wire.SnapshotReply},
+	}[kind]...)
+	return filter(l, func(m *message) bool {
+		return len(m.Entries) == 0 && (m.refuses() == rejection || strings.HasSuffix(strings.ToLower(noun), "reply"))
+	})
+}
+
+func (t *Trace) restarted(node int64) bool {
+	return len(t.happened(sim.EventBoot, node, 0, t.now.at)) > 1
+}
+
+// cameUp reports whether a node was running at the end of the event that started it.
+func (t *Trace) cameUp(boot event) bool {
+	return last(filter(t.states[boot.node], func(n state) bool { return n.id <= boot.id && n.at <= boot.at })).up
+}
+
+// logged reports whether a node, or any for node 0, has printed a line between two printed times.
+func (t *Trace) logged(node, from, to int64) bool {
+	return slices.ContainsFunc(t.output, func(l logLine) bool {
+		return (node == 0 || l.node == node) && from <= l.at && l.at < to+precision
 	})
 }

@@ -3,7 +3,9 @@ package statements
 import (
 	"flag"
 	"fmt"
+	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +14,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/narrative"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -53,6 +56,11 @@ func TestFalseAndUnknownStatementsAreFound(t *testing.T) {
 		"n1 leads term 1 and has committed 2 of 9 entries":         "^false",
 		"n1 to n2: AppendEntries (empty), 900 times from 1s to 2s": "^false",
 		"n1 has blinked 7 times":                                   "^unchecked",
+		"n1 blinks":                                                "^unchecked",
+		"advice:\n  if a node that joined has replayed the log":    "^false",
+		"n3 campaigned but did not receive enough votes in time":   "^unchecked",
+		"n1 had not won term 1, in which it campaigned at 0s":      "^false",
+		"whose log was as up to date as its own":                   "^unchecked",
 		"n1 never blinks":                                          "^unchecked",
 	} {
 		require.Regexp(t, want, strings.Join(trace.Check(text, ""), "\n"), text)
@@ -107,6 +115,99 @@ expect: {by: 4s, leader: elected}`, `reach a majority.*each of n1 and n2 is down
 			require.NotRegexp(t, `onset|messages from \d|experiments|stall`, x.Text())
 			require.Less(t, strings.Count(x.Text(), "\n"), 16, x.Text())
 			require.Equal(t, c.byScenario, narrative.BlamesScenario(&x.Diagnosis), x.Text())
+		}
+	}
+}
+
+// verified returns the trace and the account of a run whose statements all hold.
+func verified(t *testing.T, scenario string, o scenarios.Options) (*Trace, string) {
+	t.Helper()
+	f := scenariotest.Parse(t, scenario)
+	report := Verify(f, 1, o)
+	t.Log(report.Account)
+	require.NotEmpty(t, report.Account)
+	for _, problem := range report.Problems {
+		t.Error(problem)
+	}
+	return Record(f, 1, o), report.Account
+}
+
+func TestStateDoesNotContradictAStepAtItsTime(t *testing.T) {
+	trace, text := verified(t, `duration: 3s
+timeline: [{during: 1s..2s, crash: [n2, n3]}, {at: 1s, crash: n1}]
+expect: {during: 1500ms..2s, commits: ">= 1"}`, scenarios.Options{})
+	require.Regexp(t, `(?s)n3 starts.*state just before 2s.*n3 is down`, text)
+	require.Contains(t, trace.Check(strings.Replace(text, "state just before", "state at", 1), ""),
+		`false: "n3 is down" in: n3 is down`)
+}
+
+func TestSeriesHasNoNoteAboutOneMessage(t *testing.T) {
+	trace := Record(scenariotest.Parse(t, deposed), 1, scenarios.Options{})
+	m := trace.arrived.link(1, 2, campaigns...)[0]
+	line := fmt.Sprintf("%dns  #%d n1 to n2: RequestVote, at %[1]dns: term 1", m.at, m.id)
+	require.Empty(t, trace.Check(line, ""))
+	require.NotEmpty(t, trace.Check(line+"; n2 has already voted for n1", ""))
+}
+
+func TestOnlyAReportedLogHasAnEnd(t *testing.T) {
+	trace := Record(scenariotest.Parse(t, deposed), 1, scenarios.Options{})
+	n := trace.changes(2, func(was, is state) bool { return is.last > was.last })[0]
+	line := fmt.Sprintf("%dns  #%d n2: its log ends at index %d of term %d", n.at, n.id, n.last, n.lastTerm)
+	require.Empty(t, trace.Check(line, ""))
+	for i := range trace.states[2] {
+		trace.states[2][i].exact = false
+	}
+	require.NotEmpty(t, trace.Check(line, ""))
+}
+
+// No mutant has these failures.
+func TestStatementsAboutRarerFailures(t *testing.T) {
+	const (
+		start   = "duration: 3s" + scenariotest.Clients + "timeline:\n- {at: 0s, timeout: n1}\n- "
+		commits = "\nexpect: {during: 1500ms..2500ms, commits: '>= 1'}"
+		lagging = "{during: 500ms..1s, crash: n3}\nexpect: {replicas: identical}\n" +
+			"cluster: {snapshot_every: 5, pre_vote: true, check_quorum: true}"
+	)
+	for _, scenario := range []string{
+		"{at: 1s, disk: {sync: 2s}}" + commits,
+		"{during: 1s..3s, hold: {from: all, to: all}}" + commits,
+		"{at: 1s, crash: n1}\n- {at: 1s, cut: {from: all, to: all, messages: [RequestVote]}}" + commits,
+		"{at: 1s, partition: [[n1], [n2], [n3]]}\n- {at: 2499ms, heal: all}" + commits,
+		"{at: 1s, apply: 500ms, on: n2}\nexpect: {during: 1s..3s, lag: '< 10'}",
+		"{during: 1s..1200ms, crash: all}\n- {at: 1s, disk: {fail: sync}}" + commits,
+		"{at: 1s, join: n4}\nexpect: {members: [n1, n2, n3]}",
+		"{at: 1s, partition: [[n3], rest]}\nexpect: {during: 1s..3s, lag: '< 10'}",
+		"{at: 1s, timeouts: {election: 10ms..30ms}}\nexpect: {during: 1s..1300ms, elections: 0}",
+	} {
+		verified(t, start+scenario, scenarios.Options{})
+	}
+	verified(t, start+lagging, scenariotest.Breaking(scenariotest.Broken{
+		OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgInstallSnapshot },
+	}))
+}
+
+// unmetFile lists the patterns that no run of `make statements` matches, so that their checks are untested.
+const unmetFile = "testdata/unmet.txt"
+
+var complete = flag.Bool("complete", false, "require that $"+metVariable+" has all patterns but those in "+unmetFile)
+
+func TestEveryPatternIsMetOrListed(t *testing.T) {
+	lines := func(path string) []string {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+	}
+	known := lines(unmetFile)
+	for _, pattern := range known {
+		require.NotNil(t, patterns()[pattern], "%s has an unknown pattern: %s", unmetFile, pattern)
+	}
+	if !*complete {
+		return
+	}
+	known = append(known, lines(os.Getenv(metVariable))...)
+	for _, row := range allRows() {
+		if row.holds != nil && !slices.Contains(known, row.pattern) {
+			t.Errorf("no run meets %s", row.pattern)
 		}
 	}
 }

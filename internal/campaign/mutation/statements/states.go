@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/fault"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -13,10 +15,15 @@ var stateStatements = []statement{
 		return s.is(a[0], func(n state) bool { return n.up && n.role.String() == s.words[1] && n.term == a[2] })
 	}},
 	{`^{n} is (down|paused|a voter and has not started)`, func(s *scope, a args) bool {
-		return s.is(a[0], func(n state) bool { return !n.up || s.words[1] == "paused" && n.paused })
+		boot := last(s.happened(sim.EventBoot, a[0], 0, s.at-precision))
+		return (boot.id == 0 || s.cameUp(boot)) &&
+			s.is(a[0], func(n state) bool { return !n.up || s.words[1] == "paused" && n.paused })
 	}},
-	{`last index {d} \(term {d}\), commit index {d}, applied index {d}(?:, compacted up ` +
-		`to {d})?`, func(s *scope, a args) bool {
+	{`^{n} has failed to start at {t}`, func(s *scope, a args) bool {
+		return slices.ContainsFunc(s.happened(sim.EventBoot, a[0], a[1], a[1]), func(e event) bool { return !s.cameUp(e) })
+	}},
+	{`last index {d} \(term {d}\), commit index {d}, applied index {d}(?:, ` +
+		`compacted up to {d})?`, func(s *scope, a args) bool {
 		return s.is(s.subject, func(n state) bool {
 			return [5]int64{n.last, n.lastTerm, n.commit, n.applied, n.base} == [5]int64(a)
 		})
@@ -26,8 +33,8 @@ var stateStatements = []statement{
 		voted := func(n state) bool { return n.at < s.at+precision && n.term == term && n.vote == s.subject }
 		return those(everyNode, func(node int64) bool { return s.ever(node, voted) }) == a[0]|1<<s.subject
 	}},
-	{`(has no entry of that term, without which it cannot commit|has not committed|a majority to acknowledge) ` +
-		`{entries}`, func(s *scope, a args) bool {
+	{`(has no entry of that term, without which it cannot commit|has not committed|a majority to ` +
+		`acknowledge) {entries}`, func(s *scope, a args) bool {
 		return s.is(s.subject, func(n state) bool {
 			return n.commit+1 == a[1] && n.last == max(a[1], a[2]) &&
 				(n.lastTerm < n.term || !strings.Contains(s.words[0], "term"))
@@ -46,8 +53,8 @@ var stateStatements = []statement{
 		return s.is(s.subject, func(n state) bool { return n.last+1 == a[0] }) &&
 			s.is(a[2], func(n state) bool { return n.last == max(a[0], a[1]) })
 	}},
-	{`catch up with {n}(?:, whose commit index is|: its commit index is ` +
-		`{d} of) {d}`, func(s *scope, a args) bool {
+	{`waits to catch up with {n}(?:, whose commit index is|: its commit index ` +
+		`is {d} of) {d}`, func(s *scope, a args) bool {
 		return s.is(a[0], func(n state) bool { return n.commit == a[2] }) &&
 			(s.words[1] == "" || s.is(s.subject, func(n state) bool { return n.commit == a[1] }))
 	}},
@@ -81,6 +88,47 @@ var stateStatements = []statement{
 		at := s.at + precision/1000
 		return s.lacksQuorum(at) && (a[1] == 0 || size(s.votersAt(at).incoming) == a[1])
 	}},
+	{`waits for a majority of (pre-)?votes`, func(s *scope, _ args) bool {
+		return s.is(s.subject, func(n state) bool { return n.role == raftdef.Candidate || n.role == raftdef.PreCandidate })
+	}},
+	{`waits for a leader`, func(s *scope, _ args) bool {
+		term := s.stateAt(s.subject, s.at-1).term
+		return each(everyNode, func(node int64) bool {
+			return s.is(node, func(n state) bool { return !n.up || n.paused || n.role != raftdef.Leader || n.term < term })
+		})
+	}},
+	{`its last entry conflicts with the log of {n}`, func(s *scope, a args) bool {
+		own := s.stateAt(s.subject, s.at-1)
+		return s.is(a[0], func(n state) bool { return n.last >= own.last && n.lastTerm != own.lastTerm })
+	}},
+	{`is running and does not report its Raft state|answered, and its role is unknown`, func(s *scope, _ args) bool {
+		return !s.ever(max(s.subject, 1), func(n state) bool { return n.exact })
+	}},
+	{`{n} (?:answered, and )?is taken for a (\w+),? by (?:the logs|its log)`, func(s *scope, a args) bool {
+		return s.ever(a[0], func(n state) bool { return !n.exact && n.role.String() == s.words[1] })
+	}},
+	{`{n}'s (?:clock runs|election timeout is|disk (?:is full|fails|returns|reports|will be|crashes|completes syncs|` +
+		`takes|works))[^;]*`, func(s *scope, a args) bool {
+		return slices.ContainsFunc(s.events, func(e event) bool {
+			sets := e.kind == sim.EventClock || e.kind == sim.EventTimeouts || e.kind == sim.EventDisk
+			return sets && e.node == a[0] && e.at <= s.at+precision
+		}) || s.impaired(func(f fault.Fault) bool { return slices.Contains(f.Nodes, raftdef.NodeID(a[0])) })
+	}},
+	{`(some )?messages (held|dropped): ((?:to|from|and|n\d+|[ ,])*)`, func(s *scope, _ args) bool {
+		return s.impaired(func(f fault.Fault) bool {
+			var ends int64
+			for _, l := range f.Links {
+				if link := int64(1<<l.From | 1<<l.To); has(link, s.subject) {
+					ends |= link
+				}
+			}
+			return f.Selective == (s.words[0] != "") && (f.Kind == "hold") == (s.words[1] == "held") &&
+				setIn(s.words[2])&^ends == 0
+		})
+	}},
+	{`; a (?:thread stalls [^;]*|sync waits)`, func(s *scope, _ args) bool {
+		return s.impaired(func(f fault.Fault) bool { return f.Stall != nil || f.Kind == fault.SyncStall })
+	}},
 }
 
 // verdictStatements are the figures in the messages of the progress check, which describe the end of the run.
@@ -93,8 +141,8 @@ var verdictStatements = []statement{
 		leader := s.stateAt(a[3], int64(s.Result.At))
 		return leader.last == a[2] && !s.sent.link(a[0], a[3], replies...).term(leader.term).yes().covering(a[1]+1).exist()
 	}},
-	{`{n} has {d} entries, with commit index {d} and applied index {d}, and leader ` +
-		`{n} has {d}`, func(s *scope, a args) bool {
+	{`{n} has {d} entries, with commit index {d} and applied index {d}, and ` +
+		`leader {n} has {d}`, func(s *scope, a args) bool {
 		n, leader := s.stateAt(a[0], int64(s.Result.At)), s.stateAt(a[4], int64(s.Result.At))
 		return n.last == a[1] && n.commit == a[2] && n.applied == a[3] && leader.last == a[5]
 	}},

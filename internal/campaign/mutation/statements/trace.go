@@ -8,8 +8,10 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/kernel/netstack"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -31,8 +33,16 @@ type Trace struct {
 	// timeouts holds the bounds of the cluster's election timeout.
 	timeouts [2]int64
 
-	run *scenarios.Run
-	now moment
+	// founders is the initial size of the cluster.
+	founders  int64
+	redirects []operator.Redirect
+	commands  []*operator.MemberCommand
+	// met lists the patterns that a text has matched.
+	met []string
+
+	run        *scenarios.Run
+	now        moment
+	departures map[*wire.Message]int64
 }
 
 type moment struct{ id, at int64 }
@@ -43,6 +53,9 @@ type event struct {
 	cause, node, from, client int64
 	request                   kv.Request
 	response                  sim.Response
+	// election and forced describe a timer.
+	election, forced bool
+	drop             sim.Drop
 }
 
 // state is a node's state from a moment on. Unless exact is set, the checks have inferred it from messages.
@@ -64,11 +77,11 @@ type logLine struct {
 	text string
 }
 
-type voterSet struct{ at, incoming, outgoing int64 }
+type voterSet struct{ at, incoming, outgoing, learners int64 }
 
 // Record runs a scenario and returns its trace.
 func Record(f scenarios.File, seed uint64, o scenarios.Options) *Trace {
-	t := &Trace{}
+	t := &Trace{departures: map[*wire.Message]int64{}}
 	o.Each = t.addEvent
 	o.Log = func(at time.Duration, id raftdef.NodeID, text string) {
 		t.output = append(t.output, logLine{moment{t.now.id, int64(at)}, int64(id), text})
@@ -80,6 +93,15 @@ func Record(f scenarios.File, seed uint64, o scenarios.Options) *Trace {
 		for _, one := range r.World().Faults().All() {
 			t.faults = append(t.faults, *one)
 		}
+		for _, n := range r.Watch().Nodes() {
+			if server, ok := r.World().Process(n.ID).(operator.Redirecting); ok {
+				t.redirects = server.Redirects()
+			}
+			if server, ok := r.World().Process(n.ID).(operator.CommandLog); ok {
+				t.commands = server.MemberCommands()
+			}
+		}
+		t.founders = int64(r.Scenario().Cluster.Nodes)
 		timeout := r.Scenario().Cluster.ElectionTimeout
 		t.timeouts = [2]int64{int64(timeout.Min), int64(timeout.Max)}
 	}
@@ -99,11 +121,13 @@ func (t *Trace) addEvent(r *scenarios.Run, e *sim.Event) {
 	t.events = append(t.events, event{
 		t.now, e.Kind, int64(e.Cause), int64(e.Node), int64(e.From), int64(e.Client),
 		*cmp.Or(e.Request, &kv.Request{}), *cmp.Or(e.Response, &sim.Response{}),
+		e.Timer == nodeenv.TimerElection, e.Forced, e.Drop,
 	})
 	if e.Message == nil {
 		return
 	}
 	m := t.convert(e.From, e.Node, e.Message)
+	m.left = t.timeOf(int64(e.Cause))
 	packet, _ := e.Message.(*netstack.Packet)
 	if labelled, ok := e.Message.(interface{ Unlabelled() *netstack.Packet }); ok {
 		packet = labelled.Unlabelled()
@@ -128,6 +152,11 @@ func (t *Trace) convert(from, to raftdef.NodeID, packet sim.Message) *message {
 	if meaning != nil {
 		m.Term, m.raw = cmp.Or(m.Term, int64(meaning.Term)), *meaning
 		m.bytes = int64(len(meaning.Install.Data))
+		for _, e := range meaning.Append.Entries {
+			if c, err := kv.Decode(e.Data); err == nil && c.Request.Op == kv.Expire {
+				m.expires = int64(e.Index)
+			}
+		}
 	}
 	return m
 }
@@ -135,7 +164,9 @@ func (t *Trace) convert(from, to raftdef.NodeID, packet sim.Message) *message {
 func (t *Trace) addDecoded(w *wire.Message, delivered bool) {
 	if delivered {
 		t.arrived = append(t.arrived, newMessage(t.now, w))
+		last(t.arrived).left = t.departures[w]
 	} else {
+		t.departures[w] = t.now.at
 		t.sent = append(t.sent, newMessage(t.now, w))
 	}
 }
@@ -171,7 +202,7 @@ func (t *Trace) readStates() {
 		}
 	}
 	config := watch.Members.Configuration
-	voters := voterSet{last(t.voters).at, setOf(config.Voters), setOf(config.Outgoing)}
+	voters := voterSet{last(t.voters).at, setOf(config.Voters), setOf(config.Outgoing), setOf(config.Learners)}
 	if voters != last(t.voters) {
 		voters.at = t.now.at
 		t.voters = append(t.voters, voters)

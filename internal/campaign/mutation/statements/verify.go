@@ -1,8 +1,8 @@
 package statements
 
 import (
-	"cmp"
 	"encoding/json"
+	"errors"
 	"log"
 	"os"
 	"strings"
@@ -25,20 +25,42 @@ type Report struct {
 
 // Verify runs a scenario, and checks both forms of its explanation.
 func Verify(f scenarios.File, seed uint64, o scenarios.Options) (r Report) {
-	result := f.Run(seed, o)
-	again := f.Again(&result, o)
-	if !again.Violated() || result.Fatal {
+	t := Record(f, seed, o)
+	if t.Result.Property != "" && t.Result.Selector != "" && o.Failure == "" { // the run has continued after the failure
+		o.Failure = t.Result.Selector
+		t = Record(f, seed, o)
+	}
+	again := f.Again(&t.Result, o)
+	if !again.Violated() || t.Result.Fatal {
 		return r
 	}
-	o.Failure = cmp.Or(o.Failure, result.Selector)
-	t, account := Record(f, seed, o), explain.Account(again.Replay)
+	account, details := explain.WithoutExperiments(again.Replay)
 	r.Account = account.Text()
-	for _, x := range []scenarios.Explanation{account, again.Explain()} {
+	for _, x := range []scenarios.Explanation{account, details} {
 		for _, problem := range t.Check(x.Text(), x.Rule) {
 			r.Problems = lists.AppendNew(r.Problems, problem)
 		}
 	}
+	if err := logMet(t.met); err != nil {
+		r.Problems = append(r.Problems, err.Error())
+	}
 	return r
+}
+
+// metVariable names a file that collects the patterns which the runs of several processes have matched.
+const metVariable = "RAFTSIM_STATEMENTS_MET"
+
+func logMet(met []string) error {
+	path := os.Getenv(metVariable)
+	if path == "" {
+		return nil
+	}
+	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(strings.Join(met, "\n") + "\n")
+	return errors.Join(err, file.Close())
 }
 
 // Shapes returns the suffix of a scenario's name for each trait and each even size, and "" for no shape.

@@ -108,7 +108,6 @@ var explanations = []explained{
 var causes = map[string][]string{
 	"split vote":            nil,
 	"a snapshot from":       {"snapshot-drops-suffix", "old-snapshot-installed"},
-	"acts as a learner":     nil,
 	"changes are the cause": {"no-file-sync", "no-dir-sync"},
 	"loses unsynced writes": {"no-file-sync", "no-dir-sync"},
 	"the restart lost nothing": {"term-not-saved", "vote-not-saved", "entries-not-saved", "saved-after-reply",

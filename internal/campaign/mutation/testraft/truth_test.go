@@ -73,7 +73,7 @@ func TestTwoBugsGetNoThirdCause(t *testing.T) {
 				}
 			}
 			if r.Fields.Leader != raftdef.None {
-				require.NotRegexp(t, `no leader|no new election|cannot win|enough votes`, x.Summary)
+				require.NotRegexp(t, `no leader|no new election|cannot win|had not won|became a candidate`, x.Summary)
 			} else if r.Fields.Stall != "" {
 				require.NotEqual(t, narrative.SlowLeader, x.Cause)
 			}
