@@ -69,6 +69,17 @@ var coreLimits = []limit{
 		b.wins()
 		b.leads(time.Second, d, 2)
 	}),
+	ticking("timeouts shortened", "transfer-not-aborted", 395*ms, 396*ms, func(b *bench, d time.Duration) {
+		b.wins()
+		b.Pace(fault.Pace{Change: fault.TransferAccepted, Peer: 3})
+		b.Configure(timers.Settings{
+			Timeouts: raftdef.Timeouts{ElectionMin: 60 * ms, ElectionMax: 80 * ms, Heartbeat: 50 * ms}, Tick: 6 * ms,
+		})
+		b.Pace(fault.Pace{Change: fault.TimeoutsSet})
+		b.leads(d, 50*ms, 2)
+		b.Requested(true, 0)
+		b.Refused()
+	}),
 	ticking("elected again", "transfer-lingers", 10*ms, 30*ms, func(b *bench, d time.Duration) {
 		b.wins()
 		b.Pace(fault.Pace{Change: fault.TransferAccepted, Peer: 3})

@@ -1,6 +1,8 @@
 package timers
 
 import (
+	"time"
+
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -10,6 +12,8 @@ import (
 type transfer struct {
 	// began is the latest request that the leader has accepted. It is zero once the leader accepts writes again.
 	began Stamp
+	// longest is the longest election timeout at that time. The leader may keep its deadline if the timeouts change.
+	longest time.Duration
 	// mayAbort is set if the transfer can end before its timeout, and ended once its leadership or configuration has.
 	mayAbort, ended bool
 	// write is the event of the latest write request, and last the end of the log before it.
@@ -24,7 +28,7 @@ func (n *Node) beginTransfer(to raftdef.NodeID) {
 		return
 	}
 	// Another Raft may join a request to the transfer in progress, and may use one timer for transfers and quorum checks.
-	n.transfer = transfer{began: n.stamp(BeganTransfer, to)}
+	n.transfer = transfer{began: n.stamp(BeganTransfer, to), longest: n.limits.longest}
 	if !n.exact() {
 		n.transfer.mayAbort = to == n.id || n.tenure.Cause != Elected && n.ran(n.tenure.At) <= n.limits.longest
 		n.beginTenure(n.transfer.began)
@@ -64,7 +68,7 @@ func (n *Node) checkTransfer(acts string) {
 	began := n.transfer.began
 	ran := n.ran(began.At)
 	if began.Cause != 0 && n.role == raftdef.Leader && n.transfer.requested != n.m.world.Event() &&
-		ran > n.limits.longest+n.limits.silence {
+		ran > max(n.transfer.longest, n.limits.longest)+n.limits.silence {
 		f := n.facts(began, ran, n.settings.ElectionMax)
 		f.OtherText = acts
 		n.recordSpan(Transfer, began, n.settings.ElectionMin, n.settings.ElectionMax, Overdue)
