@@ -9,9 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/recall"
+	"raftsim/internal/util/tier"
 )
 
 func TestFailuresAreRemembered(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Setenv("RAFTSIM_CACHE", "")
 	t.Setenv(recall.Variable, t.TempDir())
 	root := t.TempDir()

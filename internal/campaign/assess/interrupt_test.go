@@ -28,6 +28,7 @@ func sweepOf(t *testing.T, plan Request, paths ...string) *Runner {
 }
 
 func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
+	tier.Require(t, tier.CI)
 	plan := Request{Effort: Normal}
 	if tier.Includes(t, tier.All) {
 		plan.Seeds = script.Seeds{{First: 1, Last: 5}}

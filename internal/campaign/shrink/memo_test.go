@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -24,9 +25,7 @@ func TestBriefSearchIsMinimalAndIndependentOfWorkers(t *testing.T) {
 }
 
 func TestMemoDoesNotChangeTheFullSearch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the scout repeats a long search many times")
-	}
+	tier.Require(t, tier.CI)
 	o := shrink.Options{Runs: shrink.DefaultRuns}
 	plain, err := shrink.Shrink(parse(t, noisy), 3, o)
 	require.NoError(t, err)

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/cli/replay"
+	"raftsim/internal/util/collector"
 )
 
 // asCommand makes the test binary be raftsim, for tests of what only a process has: signals, pipes, its exit code.
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		Main(console.Extension{})
 	}
+	collector.Seldom()
 	if err := os.Setenv(recall.Variable, "off"); err != nil { // for the commands that the tests start
 		panic(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -63,6 +64,7 @@ func TestUnwritableCacheGivesWholeCommands(t *testing.T) {
 }
 
 func TestMinimalFileAndCampaignBecomeRegressionTests(t *testing.T) {
+	tier.Require(t, tier.CI)
 	inFolder(t, map[string]string{"calm.yaml": calm, "tests/panic.yaml": calm})
 	remembering(t, broken(), 1, "run calm.yaml")
 	remembering(t, broken(), 0, "shrink -o minimal.yaml")

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/render"
+	"raftsim/internal/util/collector"
 )
 
 var update = flag.Bool("update", false, "write the files in testdata that hold what is printed")
@@ -28,6 +29,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		Main()
 	}
+	collector.Seldom()
 	if err := os.Setenv(recall.Variable, "off"); err != nil { // for the commands that the tests start
 		panic(err)
 	}

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 func TestDocsHasServerKeys(t *testing.T) {
@@ -15,6 +17,7 @@ func TestDocsHasServerKeys(t *testing.T) {
 }
 
 func TestHelpNamesEveryWayIn(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, args := range [][]string{{"--help"}, {"run"}} {
 		out := raftsim(t, args...).out
 		for _, way := range []string{"--compose", "--server", "--node", "raftsim exec", "scenarios/subject"} {

@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/campaign/child"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/util/tier"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
@@ -226,6 +227,7 @@ func hasGap(pattern string) func(*testing.T, scenarios.Result) {
 }
 
 func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
+	tier.Require(t, tier.CI)
 	const restore, apply = "different-after-restore", "nondeterministic-apply"
 	for traits, want := range map[string]struct{ code, steps string }{
 		"expires":            {apply, "apply wait apply"},
@@ -259,6 +261,7 @@ func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
 }
 
 func TestCorrectHabitsPass(t *testing.T) {
+	tier.Require(t, tier.CI)
 	plain := run(t, stormy, sessionApp("").Subject(), 1)
 	for _, traits := range []string{"", "gob", "gzip", "dated", "own-order", "reuses", "large"} {
 		r := run(t, stormy, sessionApp(traits).Subject(), 1)

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -94,6 +95,7 @@ func (g generator) expectations(verb string, onlyWrites bool) []string {
 }
 
 func TestNaiveEvaluatorAgrees(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	seen, hopeless := map[string]map[truth]int{}, uint64(0)
 	for seed := *naiveFirst; seed < *naiveFirst+*naiveCount; seed++ {

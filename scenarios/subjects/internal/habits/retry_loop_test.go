@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -128,6 +129,7 @@ const (
 
 // Each case fails as progress/message-storm without the condition in observe/retry_loop.go that it is named after.
 func TestCorrectRetriesAreNoLoop(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, c := range map[string]retryCase{
 		"acknowledgements rise": {habits: conflictTerm | smallAppends, scenario: conflict},
 		"log grows": {
