@@ -40,6 +40,9 @@ func (n *Node) Read(w *wire.Message) {
 	if m.kind == wire.VoteReply && m.ok {
 		n.granted = request{Stamp: n.stamp(Elected, w.From), term: m.term}
 		n.peers[w.From].votedIn = m.term
+		if n.won == 0 && n.hasWon() {
+			n.won = n.granted.At
+		}
 	}
 	n.noteArrival(w.From, m)
 	n.received(w.From, m)
@@ -64,6 +67,7 @@ func (n *Node) Wrote(w *wire.Message) {
 	case m.kind == wire.PreVote || m.kind == wire.PreVoteReply || m.term < n.term:
 	case m.kind.FromLeader():
 		n.enter(raftdef.Leader, m.term)
+		n.sentAsLeader, n.won = n.m.world.Now(), 0
 	case m.kind == wire.Vote && m.term > n.term:
 		n.m.votes = n.m.votes || n.urged == 0
 		n.enter(raftdef.Candidate, m.term)
@@ -84,6 +88,12 @@ func (n *Node) Wrote(w *wire.Message) {
 func (n *Node) hasWon() bool {
 	voted := func(id raftdef.NodeID) bool { return id == n.id || n.peers[id].votedIn == n.term }
 	return n.role == raftdef.Candidate && n.granted.term == n.term && n.m.cluster.Quorum(n.id, voted)
+}
+
+// SilentWinner reports whether the node has sent nothing as a leader since a time, although it has won an election more
+// than a timeout ago.
+func (n *Node) SilentWinner(since time.Duration) bool {
+	return n.sentAsLeader <= since && n.won > 0 && n.ran(n.won) > n.limits.longest
 }
 
 // solitude is a period in which no message that may restart the election timer has reached a node. Its campaigns may

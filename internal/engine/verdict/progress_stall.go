@@ -127,6 +127,9 @@ func (p *progress) fail(s stall) {
 	s = p.blame(s)
 	r, f := p.r, s.fields
 	f.Stall, f.Leader = p.classify(s)
+	if f.Stall == failure.StallUnserved && f.Leader != raftdef.None {
+		f.ApplyIdle = r.applyIdle(f.Leader)
+	}
 	if f.OtherLast > 0 && p.onWire() { // the log may have grown beyond the target of the wait
 		f.OtherLast = max(f.OtherLast, p.wire(f.Peer).Last)
 	}

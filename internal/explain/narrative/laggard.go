@@ -11,7 +11,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// This file states what a follower that does not catch up has been sent.
+// This file states what a node that does not catch up has been sent, and has applied.
 
 // unappliedCommit diagnoses a program that has an entry, has been told of its commit, and does not apply it.
 func unappliedCommit(f *finder, v *Violation) Diagnosis {
@@ -43,6 +43,24 @@ func unappliedCommit(f *finder, v *Violation) Diagnosis {
 	if v.Persister {
 		why += " through the apply channel"
 	}
+	return stalled(SlowApply, why, "")
+}
+
+// idleApplyChannel diagnoses a lab's leader that has committed entries well after its last apply, and well before the
+// end of the stall.
+func idleApplyChannel(f *finder, v *Violation) Diagnosis {
+	margin, last := settlingTimeouts*f.longestTimeout(v), v.At-v.Fields.ApplyIdle
+	from, to := last+margin, f.Events[v.at].At-margin
+	if v.leader != v.Fields.Leader || from >= to {
+		return Diagnosis{}
+	}
+	t := &f.Nodes[v.leader-1]
+	if t.At(f.until(to, v.at)).Commit <= t.At(f.until(from, v.at)).Commit {
+		return Diagnosis{}
+	}
+	f.claim(fromVerdict{})
+	why := fmt.Sprintf("%v has announced commit index %d, but its apply channel has delivered nothing since %s",
+		v.leader, t.At(v.at).Commit, words.Duration(last))
 	return stalled(SlowApply, why, "")
 }
 

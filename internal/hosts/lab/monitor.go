@@ -85,6 +85,9 @@ func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) 
 	if found := cmp.Or(m.checkRaft(node, report(line), faults), m.checkService(node, report(line), faults)); found != nil {
 		return found
 	}
+	if strings.HasPrefix(line, "applied ") || strings.HasPrefix(line, "restored snapshot ") {
+		return server.ErrApplied
+	}
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
+	"raftsim/internal/hosts/server"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -16,7 +18,7 @@ import (
 // kindOf returns the kind of a monitor's failure, or nil if there is none.
 func kindOf(t *testing.T, err error) *failure.Kind {
 	t.Helper()
-	if err == nil {
+	if err == nil || errors.Is(err, server.ErrApplied) {
 		return nil
 	}
 	var found *failure.Error
@@ -43,7 +45,7 @@ func TestMonitor(t *testing.T) {
 		"[lab] blocked in Start for 4000 ms":             failure.CallBlocked,
 	} {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
-		require.NoError(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults))
+		require.ErrorIs(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults), server.ErrApplied)
 		require.Same(t, want, kindOf(t, check(2, line, faults)), line)
 	}
 }
@@ -58,7 +60,7 @@ func TestEntryAfterASnapshotNamesIt(t *testing.T) {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
 		err := check(1, "[lab] restored snapshot 9 with index 9 after 6", faults)
 		for _, line := range lines {
-			require.NoError(t, err)
+			require.ErrorIs(t, err, server.ErrApplied)
 			err = check(1, "[lab] "+line, faults)
 		}
 		var found *failure.Error

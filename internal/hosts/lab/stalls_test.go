@@ -30,6 +30,10 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 		}
 	})
 
+	sleeps := writeCoded(t, "index)\n\trf.changed.Signal()", "index)\nif rf.votedFor != rf.me { rf.changed.Signal() }")
+	require.Regexp(t, `n\d has announced commit index \d+, but its apply channel has delivered nothing since 0s`,
+		raftsim(t, 1, sleeps, "replay cases/election --seed 1"))
+
 	retries := writeCoded(t, "reply.ConflictIndex))", "reply.ConflictIndex+1))\nrf.replicate(p)")
 	require.Regexp(t, `(?s)the repeated message is AppendEntries.*progress/message-storm`,
 		raftsim(t, 1, retries, "run rules/previous-entry --seed 1"))

@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"errors"
+	"time"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
@@ -11,7 +12,8 @@ import (
 )
 
 // Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] is a violation, a [Warning]
-// is added to the result, a [Checked] is counted, and any other error aborts the run. faults is the run's record.
+// is added to the result, [Checked] and [ErrApplied] are recorded, and any other error aborts the run. faults is the
+// run's record.
 type Monitor func(node raftdef.NodeID, line string, faults *fault.Record) error
 
 // Warning is a finding of a [Monitor] that does not fail the run. It concerns the code that all nodes share.
@@ -28,6 +30,16 @@ var _ operator.Monitored = (*node)(nil)
 
 // Checked implements [operator.Monitored].
 func (n *node) Checked(code string) int { return n.cluster.checked[Checked(code)] }
+
+// ErrApplied is a [Monitor]'s notice that a node has applied an entry or a snapshot.
+var ErrApplied = errors.New("applied")
+
+var _ operator.Applier = (*node)(nil)
+
+// LastApply implements [operator.Applier].
+func (n *node) LastApply() (at time.Duration, known bool) {
+	return n.cluster.applied[n.id], len(n.cluster.applied) > 0
+}
 
 // generated is the state of a server file that another host has written for a program of its own.
 type generated struct {
@@ -57,8 +69,12 @@ func (n *node) monitorLine(line string) {
 	err := monitor(n.id, line, n.env.World().Faults())
 	found, isFailure := errors.AsType[*failure.Error](err)
 	code, isCheck := errors.AsType[Checked](err)
+	applied := errors.Is(err, ErrApplied)
+	if applied || isFailure && len(n.cluster.applied) > 0 { // the failure may be a wrong message on the apply channel
+		n.cluster.applied[n.id] = n.env.World().Now()
+	}
 	switch {
-	case err == nil:
+	case err == nil, applied:
 	case isCheck:
 		n.cluster.checked[code]++
 	case errors.As(err, new(Warning)):

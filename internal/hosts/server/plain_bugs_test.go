@@ -58,8 +58,10 @@ func TestBugInTheStartupCheckIsAFailure(t *testing.T) {
 		"entry-term":  {"progress", `give entry \d+ the term \d+, although entry 1 has`, ""},
 		"missing-key": {"progress", `^At \S+, n\d logs an uncaught KeyError: 'k\d+' \(threads.py:\d+\)`, "data[key]"},
 		"typo":        {"no-panic", "NameError", "myself"},
+
+		"dead-replicator": {"progress", `^At \S+, n\d logs an uncaught TimeoutError`, "raise TimeoutError"},
 	}
-	bugs := []string{"deadlock", "typo", "no-wake-up"}
+	bugs := []string{"deadlock", "typo", "no-wake-up", "dead-replicator"}
 	if tier.Includes(t, tier.All) { // a leader keeps sending heartbeats throughout these stalls
 		bugs = append(bugs, "entry-term", "missing-key")
 	}

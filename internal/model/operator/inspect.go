@@ -28,6 +28,13 @@ type Monitored interface {
 	Checked(code string) int
 }
 
+// Applier is a node whose host may see it apply entries.
+type Applier interface {
+	// LastApply returns the time of its latest entry or snapshot in any boot, or 0. known is false until the host has
+	// seen any node apply one.
+	LastApply() (at time.Duration, known bool)
+}
+
 // Aborter is a node whose runtime may keep the process alive after a panic or an uncaught exception.
 type Aborter interface {
 	// AbortedAfterDiskError reports whether that has happened since a disk error of this boot, and not by accident.

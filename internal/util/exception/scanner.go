@@ -2,6 +2,7 @@ package exception
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,6 +11,9 @@ import (
 const maxLines, maxPreamble = 200, 8
 
 const pythonHeader = "Traceback (most recent call last):"
+
+// pythonMessage matches the line below the frames, which starts with the exception's class.
+var pythonMessage = regexp.MustCompile(`^[\pL_][\pL\w.<>]*(:|$)`)
 
 // announcements are the words with which a runtime introduces an exception that has ended a thread, a task or a
 // request's handler.
@@ -63,6 +67,8 @@ func (t *Trace) add(line string) bool {
 	case line == pythonHeader && (!t.framed || t.awaitsMessage),
 		strings.HasPrefix(line, "During handling of the above"), strings.HasPrefix(line, "The above exception was"):
 		t.awaitsMessage = true
+	case t.framed && t.awaitsMessage && !pythonMessage.MatchString(line):
+		return true // Python prints a trace in pieces, and this one is from another thread
 	case t.framed && t.awaitsMessage:
 		t.awaitsMessage = false
 	case strings.HasPrefix(line, "Caused by: "), !t.framed && len(t.lines) < maxPreamble:

@@ -57,6 +57,13 @@ var causeStatements = []statement{
 		return s.sent.link(a[0], 0, replies...).yes().ending(a[1]).exist() && int64(s.Result.Fields.Applied) == a[3]-1 &&
 			s.arrived.link(0, a[0], appends...).some(func(m *message) bool { return m.Commit == a[2] })
 	}},
+	{`{n} has announced commit index {d}, but its apply channel has delivered nothing since {t}`,
+		func(s *scope, a args) bool {
+			return s.sent.link(a[0], 0, appends...).some(func(m *message) bool { return m.Commit == a[1] }) &&
+				!slices.ContainsFunc(s.output, func(l logLine) bool {
+					return l.node == a[0] && l.at > a[2]+precision && strings.Contains(l.text, "[lab] applied ")
+				})
+		}},
 	{`{n} has not applied all the entries that it knows to be committed`, func(s *scope, a args) bool {
 		return s.is(a[0], func(n state) bool { return n.applied < n.commit })
 	}},

@@ -6,7 +6,7 @@ lock = threading.Lock()
 appended, committed, applied = (threading.Condition(lock) for _ in range(3))
 term, vote, log = json.load(open("state")) if os.path.exists("state") else (0, None, [{"term": 0}])
 role, commit, due = "follower", 0, 0
-match, data, results = {}, {}, [None]
+match, data, results, abandoned = {}, {}, [None], set()
 
 
 def save():
@@ -70,7 +70,10 @@ def ask(peer, election, votes):
 def replicate(peer, own, prev):
     global commit
     with lock:
-        while term == own:
+        while term == own and peer not in abandoned:
+            if bug == "dead-replicator" and len(log) > 1:
+                abandoned.add(peer)
+                raise TimeoutError("timed out")
             entries = log[prev + 1:]
             reply = call(peer, type="AppendEntries", term=own, leader_id=me, prev_log_index=prev,
                          prev_log_term=log[prev]["term"], entries=entries, leader_commit=commit)
