@@ -105,10 +105,10 @@ var (
 		"{node} votes for both {peer} and {other} in term {term} (paper §5.2)")
 	VoteNotSynced = define("durable-promises", "vote-not-synced", Votes|Disk, RulePersistVote,
 		"{node} voted for {peer} in term {term}, but its disk holds {text}",
-		"{node} votes for {peer} in term {term} before persisting the vote: its disk holds {text} (paper Figure 2)")
+		"{node} votes for {peer} in term {term}, with {text} reported as persisted (paper Figure 2)")
 	OwnVoteNotSynced = define("durable-promises", "own-vote-not-synced", Votes|Disk, RulePersistVote,
 		"{node} counts its own vote in term {term}, but its disk holds {text}",
-		"{node} campaigns in term {term} before persisting its own vote: its disk holds {text} (paper Figure 2)")
+		"{node} campaigns in term {term}, with {text} reported as persisted (paper Figure 2)")
 	VoteLost = define("durable-promises", "vote-lost", Votes|Disk, RulePersistVote,
 		"{node} voted for {peer} in term {term}, but found {text} on its disk",
 		"{node} lost its vote for {peer} in term {term} in a restart: its disk holds {text} (paper Figure 2)")
@@ -117,11 +117,12 @@ var (
 		"{node} lost term {term} in a restart: its disk holds {text} (paper Figure 2)")
 	AckNotSynced = define("durable-promises", "ack-not-synced", Disk, RuleSyncFirst,
 		"{node} acknowledged index {index} in term {term}, but its disk holds the log up to index {last}, and {text}",
-		"{node} acknowledges entry {index}, but its log is on disk only up to index {last} (paper Figure 2)",
+		"{node} acknowledges entry {index}, but its log is reported as persisted only up to index {last} (paper Figure 2)",
 	).summarizedBy(unsyncedPart)
 	AckNoLongerSynced = define("durable-promises", "ack-no-longer-synced", Disk, RuleSyncFirst,
 		"{node} acknowledged index {index} before, but its disk holds the log up to index {last} only",
-		"{node} has acknowledged entry {index}, but its log is on disk only up to index {last} (paper Figure 2)")
+		"{node} has acknowledged entry {index}, but its log is reported as persisted only up to index {last} "+
+			"(paper Figure 2)")
 	AckMismatch = define("durable-promises", "ack-mismatch", 0, RuleAckMatching,
 		"{node} acknowledged index {index} to {peer}, leader of term {term}, whose log differs up to that index",
 		"{node} tells {peer}, leader of term {term}, that their logs match up to index {index}, but they differ (paper "+
@@ -290,9 +291,9 @@ func noAcknowledgements(f *Fields) string {
 
 func unsyncedPart(f *Fields) string {
 	if f.Last >= f.Index {
-		return "{node} acknowledges entry {index} in term {term}, but its disk holds {text} (paper Figure 2)"
+		return "{node} acknowledges entry {index} in term {term}, with {text} reported as persisted (paper Figure 2)"
 	}
-	return when(f.Last == 0, "{node} acknowledges entry {index} before writing any entry to disk (paper Figure 2)")
+	return when(f.Last == 0, "{node} acknowledges entry {index}, with no entry reported as persisted (paper Figure 2)")
 }
 
 func withdrawn(f *Fields) string { return when(f.Other == 0, withdraws) }

@@ -58,7 +58,7 @@ func (p *progress) foremost(stalls []stall) stall {
 
 // repeatingStall returns the stall of a follower whose exchange repeats, or else s.
 func (p *progress) repeatingStall(s stall) stall {
-	if s.kind != stuckNotFollowing && s.kind != stuckBehind || s.symptom == noLeader || p.repeats(s.fields.Node) {
+	if s.kind != stuckNotFollowing && s.kind != stuckBehind || s.lacksLeader() || p.repeats(s.fields.Node) {
 		return s
 	}
 	leader := p.r.watch.Node(s.fields.Peer)

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
@@ -22,35 +23,54 @@ type stall struct {
 
 const (
 	noLeader       = "there is no leader"
-	noAnswer       = "a new client got no answer: "
+	noneLeading    = "no node acts as leader"
+	notServed      = "a new client was not served: "
 	notFollowing   = "{node} does not follow {peer}, which leads term {term}"
 	notAnswering   = "{node} has stopped answering {peer}, which leads term {term}"
 	notContacted   = "{node} no longer hears from {peer}, which leads term {term}, in any message that decodes"
 	rejectsAppends = "{node} rejects the appends of {peer}, which leads term {term}"
-	rejectedOnce   = "{node} has acknowledged {last} of the {other_last} entries of leader {peer}, and has rejected an " +
-		"earlier append"
-	lacksEntries = "{node} has {last} entries, with commit index {commit} and applied index {applied}, and leader " +
+	notCaughtUp    = "{node} is not seen to reach entry {other_last} of leader {peer}"
+	rejectedOnce   = notCaughtUp + ", and has rejected an earlier append"
+	lacksEntries   = "{node} has {last} entries, with commit index {commit} and applied index {applied}, and leader " +
 		"{peer} has {other_last}"
 	uncommitted = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
+)
+
+const (
+	releasedNotServed   = "a new client got no answer: "
+	releasedNotCaughtUp = "{node} has acknowledged {last} of the {other_last} entries of leader {peer}"
 )
 
 // releasedSymptoms holds the wordings of earlier releases, which known-failure entries may quote.
 var releasedSymptoms = map[string]string{
 	notAnswering: notFollowing, notContacted: notFollowing, snapshotRefused: snapshotUnanswered,
-	rejectedOnce: rejectsAppends,
+	noneLeading: noLeader, notCaughtUp: releasedNotCaughtUp,
+	rejectedOnce: releasedNotCaughtUp + ", and has rejected an earlier append",
 	lacksEntries: "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
 		"applied index {applied}",
 }
 
-// stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}.
-func stuck(code, why, rule string) *failure.Kind {
+// releasedSymptom returns the wording of a symptom in earlier releases, or "" if it is the same.
+func releasedSymptom(symptom string) string {
+	if step, ok := strings.CutPrefix(symptom, notServed); ok {
+		return releasedNotServed + step
+	}
+	return releasedSymptoms[symptom]
+}
+
+func (s stall) lacksLeader() bool { return s.symptom == noLeader || s.symptom == noneLeading }
+
+// stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}. was holds
+// further templates of earlier releases.
+func stuck(code, why, rule string, was ...string) *failure.Kind {
 	const released = "{other_text}{text}"
 	if why != "" {
 		why = "; " + why
 	}
 	return failure.Define(failure.Kind{
 		Check: script.Progress, Code: code, About: failure.Stall, Rule: rule,
-		Detail: released + why, Was: []string{released}, Summary: "The cluster makes no progress: " + released + why,
+		Detail: released + why, Was: append([]string{released}, was...),
+		Summary: "The cluster makes no progress: " + released + why,
 		Summarize: func(f *failure.Fields) string {
 			switch {
 			case len(f.Voters) == 0:
@@ -100,7 +120,7 @@ var (
 	stuckJoint       = stuck("joint-configuration", "", "")
 
 	stuckNotFollowing = stuck("not-following", "", "")
-	stuckRejecting    = stuck("follower-rejects", "", "")
+	stuckRejecting    = stuck("follower-rejects", "", "", "{other_text}"+rejectsAppends)
 	stuckNotApplied   = stuck("follower-not-applying", "", "")
 	stuckBehind       = stuckFollower("follower-behind", "{node} is not seen to accept an append beyond entry {last}",
 		"the log of {node} stays at entry {last}")
@@ -134,12 +154,12 @@ func (p *progress) fail(s stall) {
 		f.OtherLast = max(f.OtherLast, p.wire(f.Peer).Last)
 	}
 	f.From, f.Bound, f.Text = p.begun, p.within, f.Expand(s.symptom)
-	f.ReasonWas = f.Expand(releasedSymptoms[s.symptom])
+	f.ReasonWas = f.Expand(releasedSymptom(s.symptom))
 	switch {
 	case p.livelock != "":
 		f.OtherText = p.livelock
 	case p.symptom != "" && f.Name != "":
-		f.Text = clientStalls[f.Name].symptom
+		f.Text, f.ReasonWas = clientStalls[f.Name].symptom, ""
 		f.OtherText = p.symptom + f.Expand(", and a new client was not served within {bound}: ")
 		if p.healed || r.watch.Hidden() && len(p.outsiders) == 0 {
 			f.OtherText = p.symptom + f.Expand(", and a new client was not served within {bound} of healing all faults: ")
@@ -203,7 +223,7 @@ func (p *progress) stall() stall {
 	}
 	step, rejected := p.probe.Waiting()
 	client := clientStalls[step]
-	s = stall{client.unanswered, noAnswer + client.symptom, failure.Fields{Name: step}}
+	s = stall{client.unanswered, notServed + client.symptom, failure.Fields{Name: step}}
 	if rejected {
 		s.kind = client.rejected
 	}

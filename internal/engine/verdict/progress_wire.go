@@ -70,7 +70,7 @@ func (p *progress) wireStall() stall {
 		if p.r.watch.Elections > p.elections {
 			kind = stuckUnstable
 		}
-		return stall{kind: kind, symptom: noLeader}
+		return stall{kind: kind, symptom: noneLeading}
 	}
 	led := p.wire(leader)
 	if p.target.term != led.Term {
@@ -139,7 +139,7 @@ func (p *progress) appendStall(f failure.Fields, behind bool) stall {
 	case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
 		return stall{stuckRejecting, rejectsAppends, f}
 	case behind:
-		return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
+		return stall{stuckBehind, notCaughtUp, f}
 	}
 	return stall{}
 }

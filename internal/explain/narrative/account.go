@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/util/lists"
 	"raftsim/raft/raftdef"
@@ -89,12 +90,35 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 		}
 	}
 	slices.Sort(places)
+	f.noteOtherBoots(places, v.at)
 	return slices.DeleteFunc(slices.Clone(places), func(i int) bool {
 		if f.Events[i].Kind == recording.Check { // the headline has its message, and the state of the nodes its time
 			return f.replaced[i] != "" && len(f.notes[i]) == 0 && len(places) > 1 && v.unavailable()
 		}
 		return ranks[i] != deciding && f.repeatsAction(i, places)
 	})
+}
+
+// noteOtherBoots names the nodes that restart together with one in the steps, which would otherwise seem to stay down.
+func (f *finder) noteOtherBoots(places []int, at int) {
+	shown := slices.Clone(places)
+	for _, i := range slices.Backward(places) {
+		e := &f.Events[i]
+		if e.Kind != recording.Boot || e.At == 0 {
+			continue
+		}
+		var others []raftdef.NodeID
+		for n := range f.Nodes {
+			id := f.Nodes[n].ID
+			k := f.lastEvent(-1, at, func(b *event) bool { return b.Kind == e.Kind && b.At == e.At && b.Node == id })
+			if k >= 0 && !slices.Contains(shown, k) {
+				others, shown = append(others, id), append(shown, k)
+			}
+		}
+		if others != nil {
+			f.note(i, words.List(others)+" started at the same time")
+		}
+	}
 }
 
 // repeatsAction reports whether a test has only repeated, between two events, the previous action among some steps.

@@ -37,7 +37,7 @@ func TestVoteLacksASyncOnlyIfItIsInMemory(t *testing.T) {
 		s, request := raftdef.Status{ID: 1, Term: 3, Vote: vote}, fromN2(recording.AskVote, raftdef.MsgRequestVote, asked)
 		return summaryOf(failure.VoteNotSynced, failure.Fields{Peer: 2, Term: 3}, s, request, s)
 	}
-	require.Contains(t, summary(3, 2), "before persisting")
+	require.Contains(t, summary(3, 2), "reported as persisted")
 	require.Contains(t, summary(2, 0), "grants n2's vote request of term 2")
 	require.Contains(t, summary(3, 0), "neither in memory nor on disk")
 }

@@ -36,7 +36,7 @@ func waits(q query, v *Violation) (lines []string) {
 		if s.Up && s.Shows == subject.ShowsAll && (!v.brief || !v.hasDeadline()) {
 			parts = append(parts, describeLog(&s))
 		}
-		idle := activity == fmt.Sprintf("is a %v in term %d", raftdef.Follower, s.Term) && s.ID != v.behind
+		idle := activity == describeRole(q, &s, at) && s.Role == raftdef.Follower && s.ID != v.behind
 		for i := range q.Spells {
 			if c := &q.Spells[i]; s.Up && c.Node == s.ID && c.Holds(at) {
 				parts, idle = append(parts, c.Text), false
@@ -83,6 +83,15 @@ func describeLog(s *state) string {
 	return text
 }
 
+// describeRole gives a node's role and term as the predicate of a sentence.
+func describeRole(q query, s *state, at int) string {
+	role := s.Role.String()
+	if s.Role == raftdef.Follower && slices.Contains(q.Learners(at), s.ID) {
+		role = "learner"
+	}
+	return fmt.Sprintf("is a %s in term %d", role, s.Term)
+}
+
 // activityOf describes a node's state as the predicate of a sentence.
 func activityOf(q query, s *recording.State, at int) string {
 	switch {
@@ -100,9 +109,11 @@ func activityOf(q query, s *recording.State, at int) string {
 	case s.Decoded && s.Term == 0:
 		return "has sent no Raft message since " + q.timeOf(s.Event)
 	}
-	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)
+	text := describeRole(q, s, at)
 	leader := q.leader(at)
 	switch {
+	case s.Role == raftdef.Candidate && s.Vote == s.ID && q.majority(q.supporters(s, at), at):
+		return text + "; " + words.List(q.supporters(s, at)) + " voted for it, which is a majority"
 	case s.Role == raftdef.Candidate && s.Vote == s.ID && len(q.supporters(s, at)) == 1:
 		return text + " and waits for a majority of votes; it has only its own"
 	case s.Role == raftdef.Candidate && s.Vote == s.ID:

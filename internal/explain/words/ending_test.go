@@ -13,7 +13,8 @@ func TestAnEndingSaysWhatWasExpected(t *testing.T) {
 	for _, x := range []struct{ property, detail, says string }{
 		{"", "", "No check failed"},
 		{"counts", "0 commits from 4s to 4.2s, expected commits >= 1", "There were 0 commits from 4s to 4.2s instead of at least 1"},
-		{"counts", "1 elections in the run, expected elections == 0", "There was 1 election in the run instead of exactly 0"},
+		{"counts", "1 elections in the run, expected elections == 0",
+			"There was 1 election won in the run instead of exactly 0"},
 		{"counts", "n3 has not applied 7 of 9 committed entries, expected a lag < 5", "n3 has not applied 7 of 9 committed entries"},
 		{"leader-elected", "no leader was ever elected", "The cluster had no leader at the deadline"},
 		{"leader-elected", "n1 leads term 2 and a majority follows it, expected no leader from 1s to 2s",

@@ -206,7 +206,10 @@ var eventStatements = []statement{
 	{`{n} sent its last majority-acknowledged message {t} earlier`, func(s *scope, a args) bool {
 		return s.sent.link(a[0], 0, appends...).some(func(m *message) bool { return near(m.at, s.at-a[1]) })
 	}},
-	{`it last heard from {n} at {t}`, func(s *scope, a args) bool {
+	{`{nodes} started at the same time`, func(s *scope, a args) bool {
+		return each(a[0], func(node int64) bool { return len(s.happened(sim.EventBoot, node, s.at, s.at)) > 0 })
+	}},
+	{`it last heard from {n} as leader at {t}`, func(s *scope, a args) bool {
 		heard := s.arrived.link(a[0], s.subject, leading...)
 		return heard.within(a[1], a[1]).exist() &&
 			!heard.inside(a[1], s.at).some(func(m *message) bool { return m.id < s.id })

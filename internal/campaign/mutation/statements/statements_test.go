@@ -141,6 +141,17 @@ expect: {during: 1500ms..2s, commits: ">= 1"}`, scenarios.Options{})
 		`false: "n3 is down" in: n3 is down`)
 }
 
+func TestCandidateWithAMajorityIsNotSaidToWaitForOne(t *testing.T) {
+	trace, text := verified(t, `duration: 1s
+timeline: [{at: 0s, timeout: n1}]
+expect: {by: 100ms, leader: elected}`, scenariotest.Breaking(scenariotest.Broken{
+		OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgVoteReply },
+	}))
+	require.Contains(t, text, "voted for it, which is a majority")
+	const state = "n1 is a candidate in term 1 and waits for a majority of votes; n1, n2 and n3 voted for it"
+	require.NotEmpty(t, trace.Check(state, ""))
+}
+
 func TestSeriesHasNoNoteAboutOneMessage(t *testing.T) {
 	trace := Record(scenariotest.Parse(t, deposed), 1, scenarios.Options{})
 	m := trace.arrived.link(1, 2, campaigns...)[0]
@@ -210,4 +221,12 @@ func TestEveryPatternIsMetOrListed(t *testing.T) {
 			t.Errorf("no run meets %s", row.pattern)
 		}
 	}
+}
+
+func TestLearnerIsNotCalledAFollower(t *testing.T) {
+	_, text := verified(t, `duration: 3s
+cluster: {nodes: 3}
+timeline: [{at: 1s, join: {nodes: [n4], as: learner}}, {at: 2s, crash: [n1, n2, n3]}]
+expect: {during: 2500ms..3s, commits: ">= 1"}`, scenarios.Options{})
+	require.Contains(t, text, "n4 is a learner in term")
 }

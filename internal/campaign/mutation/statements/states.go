@@ -12,7 +12,11 @@ import (
 // stateStatements describe a node at the time of their section.
 var stateStatements = []statement{
 	{`^{n} (?:is|was) a (\S+) in term {d}`, func(s *scope, a args) bool {
-		return s.is(a[0], func(n state) bool { return n.up && n.role.String() == s.words[1] && n.term == a[2] })
+		role := s.words[1]
+		if role == "learner" && has(s.votersAt(s.at-1).learners|s.votersAt(s.at+precision).learners, a[0]) {
+			role = raftdef.Follower.String()
+		}
+		return s.is(a[0], func(n state) bool { return n.up && n.role.String() == role && n.term == a[2] })
 	}},
 	{`^{n} is (down|paused|a voter and has not started)`, func(s *scope, a args) bool {
 		boot := last(s.happened(sim.EventBoot, a[0], 0, s.at-precision))
@@ -28,10 +32,11 @@ var stateStatements = []statement{
 			return [5]int64{n.last, n.lastTerm, n.commit, n.applied, n.base} == [5]int64(a)
 		})
 	}},
-	{`it has only its own|{nodes} voted for it\b`, func(s *scope, a args) bool {
+	{`it has only its own|{nodes} voted for it\b(, which is a majority)?`, func(s *scope, a args) bool {
 		term := s.stateAt(s.subject, s.at-1).term
 		voted := func(n state) bool { return n.at < s.at+precision && n.term == term && n.vote == s.subject }
-		return those(everyNode, func(node int64) bool { return s.ever(node, voted) }) == a[0]|1<<s.subject
+		votes := those(everyNode, func(node int64) bool { return s.ever(node, voted) })
+		return votes == a[0]|1<<s.subject && s.majority(votes, s.at) == (s.words[1] != "")
 	}},
 	{`(has no entry of that term, without which it cannot commit|has not committed|a majority to ` +
 		`acknowledge) {entries}`, func(s *scope, a args) bool {
@@ -137,9 +142,9 @@ var verdictStatements = []statement{
 		n := s.stateAt(a[0], int64(s.Result.At))
 		return n.term == a[1] && n.commit == a[2] && n.last == a[3]
 	}},
-	{`{n} has acknowledged {d} of the {d} entries of leader {n}`, func(s *scope, a args) bool {
-		leader := s.stateAt(a[3], int64(s.Result.At))
-		return leader.last == a[2] && !s.sent.link(a[0], a[3], replies...).term(leader.term).yes().covering(a[1]+1).exist()
+	{`{n} is not seen to reach entry {d} of leader {n}`, func(s *scope, a args) bool {
+		leader := s.stateAt(a[2], int64(s.Result.At))
+		return leader.last == a[1] && !s.sent.link(a[0], a[2], replies...).term(leader.term).yes().covering(a[1]).exist()
 	}},
 	{`{n} has {d} entries, with commit index {d} and applied index {d}, and ` +
 		`leader {n} has {d}`, func(s *scope, a args) bool {

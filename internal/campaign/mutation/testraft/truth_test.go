@@ -28,7 +28,7 @@ func TestExplanationAgreesWithTheMessages(t *testing.T) {
 		{"-option=refusal-without-term -bug=commit-not-learned", load + "expect: {rule: earlier-term}",
 			`refuses an outdated append, but its reply has term 0`, `but accepts|deletes`},
 		{"-option=leader-ignores-votes -quirk=sticky-leader -bug=append-reply-term-ignored,vote-cleared", isolation,
-			`(?s)keeps leading after replies with term.*is a leader in term`, `no leader|CheckQuorum`},
+			`(?s)keeps leading after replies with term.*is a leader in term`, `no leader|no node acts|CheckQuorum`},
 		{"-option=commit-stops-at-old -bug=commit-not-learned", outage,
 			`does not commit entry .* first uncommitted entry, 1, has an earlier term`, `waits for a majority`},
 	} {
@@ -73,7 +73,7 @@ func TestTwoBugsGetNoThirdCause(t *testing.T) {
 				}
 			}
 			if r.Fields.Leader != raftdef.None {
-				require.NotRegexp(t, `no leader|no new election|cannot win|had not won|became a candidate`, x.Summary)
+				require.NotRegexp(t, `no leader|no node acts|no new election|cannot win|had not won|became a candidate`, x.Summary)
 			} else if r.Fields.Stall != "" {
 				require.NotEqual(t, narrative.SlowLeader, x.Cause)
 			}

@@ -66,7 +66,7 @@ func TestOutageTakesPrecedenceOverItsTimer(t *testing.T) {
 	require.NotEmpty(t, r.Deviations)
 	require.Equal(t, late, r.Deviations[0].ID)
 	x := f.Again(&r, o).Explain()
-	require.Contains(t, x.Summary, "earlier, the election timer of", x.Text())
+	require.Regexp(t, `earlier, n\d is not seen as a candidate`, x.Summary, x.Text())
 }
 
 func TestSilentClusterShowsItsOverdueTimers(t *testing.T) {
