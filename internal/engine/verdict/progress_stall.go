@@ -175,6 +175,9 @@ func (p *progress) fail(s stall) {
 	}
 	if missing := p.neverWorked(); missing != "" {
 		s.kind, f.OtherText, f.CodesWas = neverWorked, missing, nil
+		if s.symptom == rejectedOnce { // it has two released wordings, and without a snapshot the later one is true
+			f.Text, f.ReasonWas = f.ReasonWas, f.Expand(rejectsAppends)
+		}
 	}
 	r.watch.Fail(s.kind, f, f.Voters...)
 }

@@ -22,6 +22,13 @@ func wrongTimer(f *finder, v *Violation) Diagnosis {
 		}
 		d.Damage = f.moment(i)
 	}
+	if len(v.Fields.Events) == 0 { // the monitor keeps only the time of a frequent restart, such as a heartbeat
+		began := f.lastEvent(-1, v.at, func(e *event) bool { return e.Node == d.Node && e.At == v.Fields.From })
+		if began >= 0 {
+			f.add(began, itself)
+			f.note(began, "the time is counted from here")
+		}
+	}
 	f.accused(d.Node, v.at, nil)
 	if f.Events[v.at].Node == d.Node {
 		f.follow(v.at, itself)
