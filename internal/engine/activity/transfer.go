@@ -39,6 +39,8 @@ func (m *Monitor) TransferRequested(from, to raftdef.NodeID) {
 	// A new leader may first have to commit an entry, and a successor that lags may need longer than a transfer lasts.
 	all.current.obstructed = from != m.leader || from == to || !m.cluster.Members().Voter(to) || now < all.busyUntil ||
 		now-m.ledSince < 2*m.timing.Heartbeat || m.followers[to].active
+	// A node that has just returned from a fault can disturb the election, and be down again by the next sample.
+	all.current.obstructed = all.current.obstructed || m.transferObstructed(&all.current)
 	all.busyUntil = now + m.timeouts(2) + m.timing.Startup
 	m.sampleSoon()
 }

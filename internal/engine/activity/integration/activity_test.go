@@ -114,6 +114,8 @@ func TestFailedTransfer(t *testing.T) {
 	requireWarning(t, "", first+second+"  - {during: 4001ms..4100ms, pause: n3}", o)
 	requireWarning(t, "", first+second+"  - {during: 3990ms..4s, partition: [[n1], rest]}", o)
 	requireWarning(t, "transfer-fails", first+second+"  - {during: 3s..3010ms, partition: [[n1], rest]}", o)
+	requireWarning(t, "", first+second+"  - {during: 3990ms..4s, partition: [[n1], rest]}\n"+
+		"  - {during: 4001ms..6s, crash: n1}", o)
 	requireWarning(t, "", first+second, scenarios.Options{})
 
 	// Only n3 can win, and only at its second attempt.
