@@ -176,7 +176,7 @@ func TestStatementsAboutRarerFailures(t *testing.T) {
 }
 
 func TestStatementsAboutAStalledThread(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	o := withFlags(t, buildServer(t), "-option=append-race")
 	if !o.Subject.Capabilities().Has(capability.ThreadStalls) {
