@@ -173,7 +173,7 @@ func TestPrintedStepsFailUntilFixed(t *testing.T) {
 
 func TestStepsOfEarlierReleases(t *testing.T) {
 	const from1970 = "wait 1242414h26m54.925925781s\n"
-	requireSteps(t, from1970+"apply 1\napply 2", map[string]string{"opt-in 1970 bug": "inconclusive: .*starts in 1970"})
+	requireSteps(t, from1970+"apply 1\napply 2", map[string]string{"opt-in 1970 bug": clockBug, "opt-in 1970": `\APASS`})
 	requireSteps(t, from1970+"apply 1704067200\napply 1704067201", map[string]string{
 		"opt-in bug": clockBug, "opt-in": `\APASS`,
 	})
