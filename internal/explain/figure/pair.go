@@ -55,8 +55,9 @@ var (
 	commits   = Fact{"{node} commits", "index {index}"}
 	matches   = Fact{"it is known to match the leader up to", "index {last}"}
 	diskHolds = Fact{"its disk holds", "{text}"}
-	diskState = Fact{"its disk holds {text}, and ends at", "index {last}"}
-	diskEnds  = Fact{"the log on its disk ends at", "index {last}"}
+	persisted = Fact{"it reports as persisted", "{text}"}
+	diskState = Fact{"it reports as persisted {text}, up to", "index {last}"}
+	diskEnds  = Fact{"it reports its log as persisted up to", "index {last}"}
 	twoValues = pairTemplate{"Two replicas of {key}",
 		Pair{Fact{"At {node}, it is", "{text}"}, but, Fact{"at {peer}, it is", "{other_text}"}}}
 )
@@ -78,7 +79,7 @@ var pairs = map[string]pairTemplate{
 	"monotonic/campaigns-below-higher-term": twoTerms("{peer} replies to {node} in", then, "{node} campaigns in"),
 	"monotonic/campaigns-in-followed-term":  twoTerms("{node} follows {peer} in", then, "{node} campaigns in"),
 
-	"durable-promises/vote-not-synced":      notOnDisk(voted, but, diskHolds),
+	"durable-promises/vote-not-synced":      notOnDisk(voted, but, persisted),
 	"durable-promises/vote-lost":            notOnDisk(voted, restarted, diskHolds),
 	"durable-promises/ack-not-synced":       notOnDisk(acked, but, diskState),
 	"durable-promises/ack-no-longer-synced": notOnDisk(acked, then, diskEnds),

@@ -51,6 +51,7 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 		noteReelection(f, o.Leader, o.at)
 		p.addUnansweredPeers(f)
 		p.addUnansweredClient(f)
+		p.addBusyLeader(f)
 		p.addSeries(f, v, d)
 	}
 	if d.Name != "member-command-fails" {

@@ -44,3 +44,11 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 		raftsim(t, 0, eager, "run rules/snapshots --seed 1")
 	})
 }
+
+func TestAccountShowsTheMessageBeforeAPanic(t *testing.T) {
+	tier.Require(t, tier.CI)
+	const stored = "if reply.Status == stored {"
+	panics := writeCoded(t, stored, stored+"\n_ = args.Entries[0]")
+	require.Regexp(t, `(?s)#\d+ +n\d receives AppendEntriesReply .*#\d+ [^\n]*n\d crashes`,
+		buildCommand(t)(t, 1, panics, "replay cases/election --seed 1"))
+}

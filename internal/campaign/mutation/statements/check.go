@@ -100,7 +100,7 @@ func requiredText(tree *syntax.Regexp) (longest string) {
 
 func allRows() []statement {
 	return slices.Concat(eventStatements, actionStatements, stateStatements, periodStatements, causeStatements,
-		verdictStatements, listStatements, premises, quotations)
+		verdictStatements, listStatements, refusalStatements, premises, quotations)
 }
 
 var (
@@ -167,7 +167,7 @@ func (s *scope) isOnTime() bool {
 
 func (s *scope) checkLine(line string) []string {
 	own := s.withoutVerdict(line)
-	rows := slices.Concat(stateStatements, periodStatements, causeStatements, quotations)
+	rows := slices.Concat(stateStatements, periodStatements, causeStatements, refusalStatements, quotations)
 	switch {
 	case strings.HasPrefix(s.section, "other faults"), strings.HasPrefix(s.section, "activities"):
 		rows = listStatements
