@@ -108,9 +108,29 @@ func (f *folding) faultyLines(condition ast.Node, simple string, stack []ast.Nod
 		}
 	}
 	if simple == "false" {
-		lines = append(lines, f.line(statement.Pos())-1, f.line(statement.End())+1)
+		lines = append(lines, f.neighbors(statement, stack[len(stack)-2])...)
 	}
 	return lines
+}
+
+// neighbors returns the lines before and after a statement, past the adjacent branches of switches that are off.
+func (f *folding) neighbors(statement, parent ast.Node) []int {
+	first, last := statement, statement
+	if block, ok := parent.(*ast.BlockStmt); ok {
+		at := slices.IndexFunc(block.List, func(s ast.Stmt) bool { return s == statement })
+		for i := at - 1; i >= 0 && f.isDead(block.List[i]); i-- {
+			first = block.List[i]
+		}
+		for i := at + 1; i < len(block.List) && f.isDead(block.List[i]); i++ {
+			last = block.List[i]
+		}
+	}
+	return []int{f.line(first.Pos()) - 1, f.line(last.End()) + 1}
+}
+
+func (f *folding) isDead(s ast.Stmt) bool {
+	branch, ok := s.(*ast.IfStmt)
+	return ok && branch.Init == nil && branch.Else == nil && f.simplify(branch.Cond) == "false"
 }
 
 // foldedServer builds the copy, and returns its server file and the lines of the bug.
