@@ -3,6 +3,7 @@ package where
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/linux/source"
 )
@@ -133,6 +134,9 @@ func (s *statement) influence() (gain int) {
 	if s.guardsExit() || s.leavesEarly() {
 		return gain + guarded
 	}
+	if s.overrides() {
+		return gain + direct + indirect
+	}
 	if len(s.writes) > 0 && s.opensBlock() {
 		return gain + direct
 	}
@@ -182,4 +186,9 @@ func (f *flow) slice(about *topic, of *step) {
 			s.relevance = max(s.relevance, inHandler+guarded)
 		}
 	}
+}
+
+// overrides reports whether a statement gives a local variable another value in a special case.
+func (s *statement) overrides() bool {
+	return len(s.writes) > 0 && !s.declares && !s.changesState() && s.opensBlock() && !strings.HasSuffix(s.code, "++")
 }

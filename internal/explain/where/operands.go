@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/lists"
 )
 
 // This file finds the fact that a failure turns on, its condition, and the fields that this has read.
@@ -46,10 +48,11 @@ func (f *flow) conditionOf(of *fact) *statement {
 	}
 	stack := of.line.stack()
 	stack = stack[:min(max(of.callerDepth(), 1)+1, len(stack))]
-	if of.role == Assigns && of.line.inSetter() {
-		return cmp.Or(f.decision(stack[len(stack)-1:]), f.decision(stack))
+	nearest := f.decision(stack)
+	if of.role == Assigns && (of.line.inSetter() || nearest != nil && nearest.loop) { // the caller has chosen the value
+		return cmp.Or(f.decision(stack[len(stack)-1:]), nearest)
 	}
-	return f.decision(stack)
+	return nearest
 }
 
 // turnsOn reports whether a condition, which may be nil, is more than a guard against something else.
@@ -94,4 +97,33 @@ func (f *flow) operands(condition *statement) (fields []string) {
 		}
 	}
 	return fields
+}
+
+// sources returns the statements that computed a condition's value, the nearest first: the definitions of its local
+// variables and of theirs, and the results of the functions that are named after the topic.
+func (f *flow) sources(condition *statement, about *topic) []*statement {
+	found := []*statement{condition}
+	for i := 0; i < len(found); i++ {
+		for _, callee := range f.calledBy(found[i]) {
+			if result := callee.result(); result != nil && callee.isNamed(about.names) {
+				found = lists.AppendNew(found, result)
+			}
+		}
+		for _, earlier := range found[i].definitions() {
+			if !earlier.loop {
+				found = lists.AppendNew(found, earlier)
+			}
+		}
+	}
+	return found[1:]
+}
+
+// result returns the return statement that a function ran last, or nil.
+func (in *function) result() (last *statement) {
+	for _, s := range in.body {
+		if s.exit && !s.emptyExit && (last == nil || s.last > last.last) {
+			last = s
+		}
+	}
+	return last
 }

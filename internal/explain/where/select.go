@@ -72,7 +72,7 @@ func (s *selection) showAssignments() {
 	}
 	if condition := s.flows[main.in].conditionOf(main); s.about.turnsOn(condition) {
 		const maxLocals = 2
-		locals := condition.definitions()
+		locals := s.flows[main.in].sources(condition, s.about)
 		for _, local := range locals[:min(len(locals), maxLocals)] {
 			s.show(main.in, *local.line, Assigns)
 		}
@@ -119,6 +119,9 @@ func (s *selection) showLock() {
 		return
 	}
 	f, stack := facts[0], facts[0].line.stack()
+	if f.in.of.activity == handling && !f.in.of.message.IsReply() { // no check precedes the handler of a request
+		return
+	}
 	for _, frame := range stack[:min(2, len(stack))] {
 		if frame.file.Go() == nil {
 			continue

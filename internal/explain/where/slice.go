@@ -310,8 +310,11 @@ func (in *function) isAccessor(names []string) bool {
 	acts := func(s *statement) bool {
 		return !s.branch && !s.exit && !s.header
 	}
-	named := mentions(strings.ReplaceAll(plain(in.name), "term", ""), names) > 0 // every step looks up terms
-	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && !named
+	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && !in.isNamed(names)
+}
+
+func (in *function) isNamed(names []string) bool {
+	return mentions(strings.ReplaceAll(plain(in.name), "term", ""), names) > 0 // every step looks up terms
 }
 
 // handler returns the outermost function that has one of some names and does more than delegate, or nil.

@@ -119,3 +119,13 @@ func FuzzSelection(f *testing.F) {
 		require.LessOrEqual(t, len(shown), maxSelected)
 	})
 }
+
+func TestOnlyAConditionalAssignmentOfALocalOverrides(t *testing.T) {
+	for text, want := range map[string]bool{"term = 1": true, "j := rf.last": false, "term++": false, "rf.i = 0": false} {
+		e := newExample(t, nil, "rf.setVote(id)", text, "term = 0", text)
+		e.run(1, "parameter free grant")
+		ran := flowOf(e.passages[0].Lines).statements
+		require.False(t, ran[0].overrides(), text)
+		require.Equal(t, want, ran[2].overrides(), text)
+	}
+}

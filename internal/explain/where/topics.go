@@ -76,6 +76,7 @@ var topics = []topic{
 		rules: []string{failure.RuleMajorityVotes, failure.RuleOneLeader, words.Wins},
 		state: slices.Concat(roleFields, []string{"votes"}), names: []string{"vote", "majority", "quorum", "count"},
 		decided: lastHandled(wire.VoteReply), revealsLater: true, watched: []variable{roleState, termState},
+		stalled: lastWin,
 	},
 	{
 		rules:     []string{failure.RuleUpToDate, failure.RuleCompleteness},
@@ -106,7 +107,7 @@ var topics = []topic{
 		rules: []string{failure.RuleLeaderHasNoTimer, words.Random},
 		codes: []string{"timeouts-not-random", "votes-keep-splitting", "campaigns-without-waiting"},
 		state: timerFields, names: slices.Concat(timerFields, []string{"rand"}), stalled: campaignAfter(),
-		watched: []variable{termState},
+		watched: []variable{termState}, revealsLater: true,
 	},
 	{
 		rules: []string{words.Retries, words.Stands}, codes: []string{"no-failover"},

@@ -30,7 +30,7 @@ var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bu
 var whereSample = []string{
 	"vote-cleared", "own-vote-unrecorded", "half-wins", "no-log-comparison", "heartbeat-no-reset",
 	"append-reply-term-ignored", "late-append-truncates", "no-backtracking", "no-dir-sync", "local-read",
-	"commit-not-learned", "step-down-clears-vote",
+	"commit-not-learned", "step-down-clears-vote", "prev-term-unchecked", "commit-old-term",
 }
 
 // whereFacts holds patterns for the lines with roles.
