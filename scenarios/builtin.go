@@ -34,6 +34,7 @@ import "embed"
 //go:embed rotten-log.yaml
 //go:embed rpcs-lost.yaml
 //go:embed sessions.yaml
+//go:embed short-log.yaml
 //go:embed simultaneous-timeouts.yaml
 //go:embed slow-disk.yaml
 //go:embed slow-state-machine.yaml

@@ -40,6 +40,7 @@ var proofs = map[string]string{
 	"rotten-log":              "rot-taken-for-a-torn-end",
 	"rpcs-lost":               "own-last-index-acknowledged",
 	"sessions":                "snapshot-without-sessions",
+	"short-log":               "hint-useless",
 	"simultaneous-timeouts":   "timeouts-drawn-alike",
 	"slow-disk":               "leader-counts-itself-early",
 	"slow-state-machine":      "read-before-applied",
