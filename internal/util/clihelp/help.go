@@ -4,6 +4,7 @@ package clihelp
 import (
 	"cmp"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 )
@@ -52,14 +53,19 @@ func remainder(cmd *cobra.Command) string {
 	return rest
 }
 
-// Install sets up help, completion and usage errors for root. Call it after adding the subcommands and setting the
-// output streams. A command with subcommands but no action of its own prints its help to stderr and returns
-// missingCommand.
-func Install(root *cobra.Command, missingCommand error) {
+// addTemplateFuncs runs once, because cobra keeps the functions in a global map without a lock.
+var addTemplateFuncs = sync.OnceFunc(func() {
 	cobra.AddTemplateFunc("beginning", beginning)
 	cobra.AddTemplateFunc("remainder", remainder)
 	cobra.AddTemplateFunc("commandSections", commandSections)
 	cobra.AddTemplateFunc("flagSections", flagSections)
+})
+
+// Install sets up help, completion and usage errors for root. Call it after adding the subcommands and setting the
+// output streams. A command with subcommands but no action of its own prints its help to stderr and returns
+// missingCommand.
+func Install(root *cobra.Command, missingCommand error) {
+	addTemplateFuncs()
 	root.SetHelpTemplate(helpTemplate)
 	root.SetUsageTemplate(usageTemplate)
 	root.SetFlagErrorFunc(flagError)
