@@ -68,7 +68,8 @@ func Follow(t *testing.T, b Bug) {
 	s := &session{Bug: b, t: t, dir: t.TempDir(), env: b.Install(Buggy)}
 	runs := s.runs(violation, append([]string{"run"}, b.Find...)...)
 	i := slices.IndexFunc(runs, func(r run) bool {
-		return r.Verdict == "violation" && (b.Check == "" || r.Property == b.Check)
+		// A violation that the scenario expects has no replay command.
+		return r.Verdict == "violation" && r.Replay != "" && (b.Check == "" || r.Property == b.Check)
 	})
 	require.GreaterOrEqual(t, i, 0, "no run violates %s: %v", b.Check, runs)
 	found := runs[i]
