@@ -39,7 +39,7 @@ func TestTimingExpectations(t *testing.T) {
 		{twice, `failover: "< 1.5s"`, `leaderless: "< 2s"`, script.TimingHolds, "in total"},
 		{outage, `during: 0.9s..2s, failover: "<= 1s"`, `during: 1s..2s, failover: "< 1s"`,
 			script.TimingHolds, "no leader for 1s from t=1.000s"},
-		{outage, `downtime: "< 1.6s"`, `downtime: "< 1s"`, script.TimingHolds, "no write was acknowledged"},
+		{outage, `downtime: "< 1.6s"`, `downtime: "< 1s"`, script.TimingHolds, "no write of the workload was ack"},
 		{outage, `during: 3s..4s, latency: "<= 20ms"`, `during: 3s..4s, latency: "< 20ms"`,
 			script.TimingHolds, "longest wait: 20ms"},
 		{outage, `latency: {p50: "<= 20ms"}`, `latency: {p50: "<= 20ms", p99: "< 1h"}`, script.TimingHolds, "p99"},

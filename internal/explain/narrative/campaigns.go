@@ -64,7 +64,7 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 		d.Text = fmt.Sprintf("%d leaders were replaced", len(lost))
 	}
 	if !f.TermsUnknown {
-		d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
+		d.Text += fmt.Sprintf(" (the last former leader is %v, in term %d)", last.ID, last.Term)
 	}
 	if text := rejecter(f, lost[0].Event, v.at); text != "" {
 		d.Text += ", while " + text

@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -86,8 +87,9 @@ var causeStatements = []statement{
 	{`the leader {n} cannot reach {n}`, func(s *scope, a args) bool {
 		return !has(s.connected(a[0], s.at-1), a[1]) || !s.arrived.link(a[1], a[0]).inside(s.at-s.timeouts[0], s.at).exist()
 	}},
-	{`the last leader was {n}, in term {d}`, func(s *scope, a args) bool {
-		return s.led(a[0], a[1])
+	{`the last former leader is {n}, in term {d}`, func(s *scope, a args) bool {
+		leaders := slices.Collect(maps.Keys(s.terms(raftdef.Leader, 0, s.to)))
+		return s.led(a[0], a[1]) && len(filter(leaders, func(term int64) bool { return term > a[1] })) <= 1
 	}},
 	{`the leader of term {d} did not last`, func(s *scope, a args) bool {
 		return s.terms(raftdef.Leader, 0, s.to)[a[0]] != 0
