@@ -100,7 +100,7 @@ func requiredText(tree *syntax.Regexp) (longest string) {
 
 func allRows() []statement {
 	return slices.Concat(eventStatements, actionStatements, stateStatements, periodStatements, causeStatements,
-		verdictStatements, listStatements, refusalStatements, premises, quotations)
+		verdictStatements, listStatements, refusalStatements, premises, messageStatements, experimentStatements, quotations)
 }
 
 var (
@@ -225,7 +225,7 @@ func (s *scope) withoutNotes(line string) string {
 	return line[2 : len(line)-1]
 }
 
-// withoutVerdict blanks the messages of the checks, which have their own tests.
+// withoutVerdict blanks the messages of the checks, which are left to checkMessages.
 func (t *Trace) withoutVerdict(line string) string {
 	r := &t.Result
 	property, detail := r.Violation()

@@ -207,7 +207,8 @@ var eventStatements = []statement{
 		return s.sent.link(a[0], 0, appends...).some(func(m *message) bool { return near(m.at, s.at-a[1]) })
 	}},
 	{`{nodes} started at the same time`, func(s *scope, a args) bool {
-		return each(a[0], func(node int64) bool { return len(s.happened(sim.EventBoot, node, s.at, s.at)) > 0 })
+		at := s.timeOf(s.id) // the line's time may be rounded up
+		return each(a[0], func(node int64) bool { return len(s.happened(sim.EventBoot, node, at, at)) > 0 })
 	}},
 	{`it last heard from {n} as leader at {t}`, func(s *scope, a args) bool {
 		heard := s.arrived.link(a[0], s.subject, leading...)
@@ -272,8 +273,8 @@ var eventStatements = []statement{
 	{`the scenario fires {n}'s \w+ timer`, func(s *scope, a args) bool {
 		return s.occurs(func(e event) bool { return e.forced && e.node == a[0] })
 	}},
-	{`{n} sends (RequestVote|RequestPreVote|InstallSnapshot|TimeoutNow|PreVoteReply|a heartbeat|a vote(?: rejection)?|` +
-		`an acknowledgement)\b(?: to {n})?`, func(s *scope, a args) bool {
+	{`{n} sends (RequestVote|RequestPreVote|InstallSnapshot|TimeoutNow|(?:Request)?PreVoteReply|a heartbeat|` +
+		`a vote(?: rejection)?|an acknowledgement)\b(?: to {n})?`, func(s *scope, a args) bool {
 		return s.sent.in(s.id).link(a[0], a[2]).called(s.words[1]).exist()
 	}},
 	{`{n} receives (a pre-vote(?: rejection)?|InstallSnapshot|a snapshot reply) from {n}`, func(s *scope, a args) bool {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -138,7 +139,8 @@ func (l messages) senders() (set int64) {
 }
 
 func (t *Trace) stateAt(node, at int64) state {
-	return last(filter(t.states[node], func(s state) bool { return s.at <= at }))
+	states := t.states[node]
+	return last(states[:sort.Search(len(states), func(i int) bool { return states[i].at > at })])
 }
 
 func (t *Trace) ever(node int64, meets func(state) bool) bool {
@@ -200,8 +202,9 @@ func (t *Trace) votersAt(at int64) voterSet {
 	return last(filter(t.voters, func(v voterSet) bool { return v.at <= at }))
 }
 
-func (t *Trace) majority(set, at int64) bool {
-	v := t.votersAt(at)
+func (t *Trace) majority(set, at int64) bool { return t.votersAt(at).majority(set) }
+
+func (v voterSet) majority(set int64) bool {
 	return 2*size(set&v.incoming) > size(v.incoming) && (v.outgoing == 0 || 2*size(set&v.outgoing) > size(v.outgoing))
 }
 
@@ -240,7 +243,7 @@ func (l messages) called(noun string) messages {
 		"RequestVote": {wire.Vote}, "RequestPreVote": {wire.PreVote}, "InstallSnapshot": {wire.Snapshot},
 		"TimeoutNow": {wire.TimeoutNow}, "PreVoteReply": {wire.PreVoteReply}, "a heartbeat": appends,
 		"a vote": {wire.VoteReply}, "a pre-vote": {wire.PreVoteReply}, "an acknowledgement": replies,
-		"a snapshot reply": {wire.SnapshotReply},
+		"a snapshot reply": {wire.SnapshotReply}, "RequestPreVoteReply": {wire.PreVoteReply},
 	}[kind]...)
 	return filter(l, func(m *message) bool {
 		return len(m.Entries) == 0 && (m.refuses() == rejection || strings.HasSuffix(strings.ToLower(noun), "reply"))

@@ -30,12 +30,20 @@ func TestStatementsAboutMissedExpectations(t *testing.T) {
 			sc := *fuzz.With(seed)
 			strict := scenariotest.Parse(t, "duration: 1s"+scenariotest.Clients+"expect: {"+bounds[seed%4]+"}")
 			sc.Expect = strict.Scenario.Expect
-			report := Verify(scenarios.File{Path: sc.Name, Scenario: &sc}, seed, scenarios.Options{})
-			t.Log(report.Account)
-			for _, problem := range report.Problems {
-				t.Error(problem)
+			f := scenarios.File{Path: sc.Name, Scenario: &sc}
+			logReport(t, Verify(f, seed, scenarios.Options{}))
+			if seed%7 == 1 { // `needs:` takes up to 200 runs
+				logReport(t, VerifyRepetitions(f, seed, scenarios.Options{}))
 			}
 		})
+	}
+}
+
+func logReport(t *testing.T, r Report) {
+	t.Helper()
+	t.Log(r.Account)
+	for _, problem := range r.Problems {
+		t.Error(problem)
 	}
 }
 
@@ -124,11 +132,9 @@ func verified(t *testing.T, scenario string, o scenarios.Options) (*Trace, strin
 	t.Helper()
 	f := scenariotest.Parse(t, scenario)
 	report := Verify(f, 1, o)
-	t.Log(report.Account)
 	require.NotEmpty(t, report.Account)
-	for _, problem := range report.Problems {
-		t.Error(problem)
-	}
+	logReport(t, report)
+	logReport(t, VerifyRepetitions(f, 1, o))
 	return Record(f, 1, o), report.Account
 }
 

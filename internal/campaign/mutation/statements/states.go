@@ -153,19 +153,22 @@ var verdictStatements = []statement{
 	}},
 }
 
-// lacksQuorum reports whether no voter is connected with a majority. Held messages and wiped disks count as well.
+// lacksQuorum reports whether no voter is connected with a majority.
 func (t *Trace) lacksQuorum(at int64) bool {
 	v := t.votersAt(at)
-	return each(v.incoming, func(node int64) bool {
-		peers := t.connected(node, at)
-		for _, f := range t.faults {
-			for _, l := range f.Links {
-				holds := f.Kind == "hold" && int64(f.Start.At) <= at && (f.Open() || int64(f.End.At) > at)
-				if ends := int64(1<<l.From | 1<<l.To); holds && has(ends, node) {
-					peers &^= ends &^ (1 << node)
-				}
+	return each(v.incoming, func(node int64) bool { return !t.majority(t.partners(node, at), at) })
+}
+
+// partners is like connected, without the nodes whose messages are held or whose disks have been wiped.
+func (t *Trace) partners(node, at int64) int64 {
+	peers := t.connected(node, at)
+	for _, f := range t.faults {
+		for _, l := range f.Links {
+			holds := f.Kind == "hold" && int64(f.Start.At) <= at && (f.Open() || int64(f.End.At) > at)
+			if ends := int64(1<<l.From | 1<<l.To); holds && has(ends, node) {
+				peers &^= ends &^ (1 << node)
 			}
 		}
-		return !t.majority(those(peers, func(peer int64) bool { return !t.stateAt(peer, at).replaced }), at)
-	})
+	}
+	return those(peers, func(peer int64) bool { return !t.stateAt(peer, at).replaced })
 }

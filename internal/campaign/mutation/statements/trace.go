@@ -2,6 +2,7 @@ package statements
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -37,6 +38,8 @@ type Trace struct {
 	founders  int64
 	redirects []operator.Redirect
 	commands  []*operator.MemberCommand
+	// probeKey is the key that only the probes for stale reads write, or "".
+	probeKey string
 	// met lists the patterns that a text has matched.
 	met []string
 
@@ -69,6 +72,8 @@ type state struct {
 	reaches int64
 	// replaced is set if the member of its name had a disk that has been wiped.
 	replaced bool
+	// voters are those of its own configuration, which need not be committed. They are zero if it reports none.
+	voters voterSet
 }
 
 type logLine struct {
@@ -102,6 +107,9 @@ func Record(f scenarios.File, seed uint64, o scenarios.Options) *Trace {
 			}
 		}
 		t.founders = int64(r.Scenario().Cluster.Nodes)
+		if clients := r.Scenario().Clients; clients.ProbeStale {
+			t.probeKey = fmt.Sprint("k", clients.Keys+1)
+		}
 		timeout := r.Scenario().Cluster.ElectionTimeout
 		t.timeouts = [2]int64{int64(timeout.Min), int64(timeout.Max)}
 	}
@@ -195,6 +203,9 @@ func (t *Trace) readStates() {
 		}
 		if member := watch.Members.Find(n.ID); member != nil {
 			now.replaced = !n.Is(*member)
+		}
+		if own := n.Configuration(); own != nil {
+			now.voters = voterSet{incoming: setOf(own.Voters), outgoing: setOf(own.Outgoing)}
 		}
 		if now != was {
 			now.moment = t.now

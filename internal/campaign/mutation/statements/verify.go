@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/explain"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
 	"raftsim/internal/util/lists"
@@ -21,21 +22,30 @@ type Report struct {
 	Account string
 	// Problems lists the statements that are false or unchecked, in the account or in the details.
 	Problems []string
+	// Repeats is set for a stall or a missed expectation, whose explanation may report other runs.
+	Repeats bool
 }
 
-// Verify runs a scenario, and checks both forms of its explanation.
-func Verify(f scenarios.File, seed uint64, o scenarios.Options) (r Report) {
+// recordFailure returns the trace of a run up to its failure, and the options that end it there.
+func recordFailure(f scenarios.File, seed uint64, o scenarios.Options) (*Trace, scenarios.Options) {
 	t := Record(f, seed, o)
 	if t.Result.Property != "" && t.Result.Selector != "" && o.Failure == "" { // the run has continued after the failure
 		o.Failure = t.Result.Selector
 		t = Record(f, seed, o)
 	}
+	return t, o
+}
+
+// Verify runs a scenario, and checks both forms of its explanation.
+func Verify(f scenarios.File, seed uint64, o scenarios.Options) (r Report) {
+	t, o := recordFailure(f, seed, o)
 	again := f.Again(&t.Result, o)
 	if !again.Violated() || t.Result.Fatal {
 		return r
 	}
 	account, details := explain.WithoutExperiments(again.Replay)
-	r.Account = account.Text()
+	r.Account, r.Problems = account.Text(), t.checkMessages()
+	r.Repeats = narrative.OnsetOf(&details.Diagnosis) != nil || t.Result.Fields.Expected != ""
 	for _, x := range []scenarios.Explanation{account, details} {
 		for _, problem := range t.Check(x.Text(), x.Rule) {
 			r.Problems = lists.AppendNew(r.Problems, problem)
@@ -92,14 +102,19 @@ func Serve(mutant string) {
 	os.Exit(0)
 }
 
-// loadShaped gives a shape to any scenario. One that cannot have the shape's size keeps its own.
 func loadShaped(name string, seed uint64) (scenarios.File, error) {
-	plain, form, err := shape.CutSuffix(name)
-	if err != nil {
-		return scenarios.File{}, err
-	}
+	plain, _, _ := strings.Cut(name, shape.Marker)
 	f, err := scenarios.Load(plain)
-	if err != nil || plain == name {
+	if err != nil {
+		return f, err
+	}
+	return WithShape(f, name[len(plain):], seed)
+}
+
+// WithShape gives one of the [Shapes] to any scenario. A scenario that cannot have the shape's size keeps its own.
+func WithShape(f scenarios.File, suffix string, seed uint64) (scenarios.File, error) {
+	_, form, err := shape.CutSuffix(suffix)
+	if err != nil || suffix == "" {
 		return f, err
 	}
 	sc := *f.With(seed)

@@ -2,6 +2,8 @@ package main_test
 
 import (
 	"maps"
+	"os"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -12,46 +14,112 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
-// bugRun is a test that reveals a bug. members selects the server file that has member commands.
-type bugRun struct {
-	flags, test string
-	members     bool
+// revealingSeeds leaves a wide margin: any edit of the program changes its runs, and the first failure ends the search.
+const revealingSeeds = 12
+
+// `make statements` runs every bug with every shape.
+func TestStatementsAboutBugs(t *testing.T) {
+	t.Parallel()
+	runs, shapes := bugRuns(), map[string][]string{}
+	var names []string
+	for _, bug := range slices.Sorted(maps.Keys(runs)) {
+		for _, suffix := range statements.Shapes() {
+			names = append(names, bug+" "+suffix)
+		}
+	}
+	if !*matrix {
+		tier.Require(t, tier.CI)
+		names = append(tier.Sample(t, names, 4), "no-backtracking :shape=target,replies-late", "append-race ")
+	}
+	for _, name := range names {
+		bug, suffix, _ := strings.Cut(name, " ")
+		shapes[bug] = append(shapes[bug], suffix)
+	}
+	for _, bug := range slices.Sorted(maps.Keys(shapes)) {
+		t.Run(bug, func(t *testing.T) {
+			t.Parallel()
+			runs[bug].verify(t, shapes[bug])
+		})
+	}
 }
 
-// bugRuns returns a run for each bug that a rule's test reveals.
-func bugRuns() map[string]bugRun {
-	runs := map[string]bugRun{}
-	for bug, p := range plantedBugs() {
-		runs[bug] = bugRun{"-bug=" + bug + " " + strings.Join(p.flags, " "), "rules/" + p.rule, memberRules[bug] != nil}
+// verify checks the explanation with each of some shapes. A shape may hide the bug.
+func (b bugRun) verify(t *testing.T, suffixes []string) {
+	o := b.open(t)
+	if activity, fault, ok := strings.Cut(b.test, "/*/"); ok {
+		if fault == interruption.Stall && !o.Subject.Capabilities().Has(capability.ThreadStalls) {
+			t.Skip("locks are trapped only on amd64")
+		}
+		r, _ := firstFailure(t, o, fault, path.Base(activity))
+		b.test = r.File
 	}
-	for _, e := range explanations {
-		runs[e.bug] = bugRun{flags: "-bug=" + e.bug, test: e.path()}
+	var adjustable scenarios.Options
+	for _, suffix := range suffixes {
+		under := o
+		if _, err := scenarios.LoadFor(o.Subject, "interrupt/write"+suffix); err != nil && !b.server.adjustable {
+			if adjustable.Subject == nil {
+				adjustable = bugRun{flags: b.flags, server: serverFile{b.server.base, b.server.more, true}}.open(t)
+			}
+			under = adjustable
+		}
+		t.Run("run"+suffix, func(t *testing.T) {
+			switch f, err := b.load(t, under, suffix); {
+			case suffix == "":
+				require.NoError(t, err)
+				require.True(t, verifyStatements(t, f, under, revealingSeeds), "the test does not reveal the bug")
+			case err != nil:
+				t.Log("the test does not take this shape:", err)
+			default:
+				verifyStatements(t, f, under, 1)
+			}
+		})
 	}
-	return runs
 }
-
-// needCompaction lists the bugs that show only with the program's own threshold for snapshots.
-var needCompaction = []string{"-bug=compaction-drops-suffix", "-bug=boot-skips-entries", "-bug=chunk-offset-ignored"}
 
 func (b bugRun) open(t *testing.T) scenarios.Options {
-	if b.members {
-		return withFlags(t, membersFile(t, ""), strings.Fields(b.flags)...)
+	base, err := os.ReadFile(b.server.base)
+	require.NoError(t, err)
+	file, text := buildServer(t), string(base)
+	if b.server.more == noClient {
+		text, _, _ = strings.Cut(text, "client:")
 	}
-	if slices.Contains(needCompaction, strings.Fields(b.flags)[0]) {
-		return withFlags(t, buildServer(t), strings.Fields(b.flags)...)
+	if b.server.adjustable {
+		edits := strings.NewReplacer("-dir,", `-snapshot-every, "{snapshot_every}", -dir,`, "clock_drift: 10%", "")
+		text = edits.Replace(text)
 	}
-	return withFlags(t, unequalServer(t), strings.Fields(b.flags)...)
+	require.NoError(t, os.WriteFile(file, []byte(text+b.server.more), 0o600))
+	return withFlags(t, file, strings.Fields(b.flags)...)
+}
+
+// load returns the test with a shape, in addition to any that it has.
+func (b bugRun) load(t *testing.T, o scenarios.Options, suffix string) (scenarios.File, error) {
+	if strings.Contains(b.test, "\n") {
+		return statements.WithShape(scenariotest.Parse(t, b.test), suffix, 1)
+	}
+	if strings.HasPrefix(b.test, "cases/") || strings.Contains(b.test, shape.Marker) { // no role, or no second one
+		suffix = strings.Replace(suffix, "target,", "", 1)
+	}
+	if strings.Contains(b.test, shape.Marker) {
+		suffix = strings.Replace(suffix, shape.Marker, ",", 1)
+	}
+	return scenarios.LoadFor(o.Subject, b.test+suffix)
 }
 
 // verifyStatements checks the first failure among some seeds, and reports whether there is one.
 func verifyStatements(t *testing.T, f scenarios.File, o scenarios.Options, seeds uint64) bool {
 	for seed := uint64(1); seed <= seeds; seed++ {
 		if report := statements.Verify(f, seed, o); report.Account != "" {
-			t.Log(report.Account)
+			t.Logf("seed %d: %s", seed, report.Account)
+			if report.Repeats && seeds > 1 { // the repetitions are too expensive for every shape
+				more := statements.VerifyRepetitions(f, seed, o)
+				t.Log(more.Account)
+				report.Problems = append(report.Problems, more.Problems...)
+			}
 			for _, problem := range report.Problems {
 				t.Error(problem)
 			}
@@ -59,131 +127,4 @@ func verifyStatements(t *testing.T, f scenarios.File, o scenarios.Options, seeds
 		}
 	}
 	return false
-}
-
-// revealingSeeds is the number of seeds that a rule gets in the default run.
-const revealingSeeds = 4
-
-// `make statements` runs every bug, and those of -bugs with every shape. A shape may hide the bug.
-func TestStatementsAboutBugs(t *testing.T) {
-	t.Parallel()
-	runs, shapes := bugRuns(), map[string][]string{}
-	var names []string
-	for _, bug := range slices.Sorted(maps.Keys(runs)) {
-		for _, shape := range statements.Shapes() {
-			if shape == "" || slices.ContainsFunc(explanations, func(e explained) bool { return e.bug == bug }) {
-				names = append(names, bug+" "+shape)
-			}
-		}
-	}
-	if !*matrix {
-		tier.Require(t, tier.CI)
-		names = append(tier.Sample(t, names, 3), "no-backtracking :shape=target,replies-late")
-	}
-	for _, name := range names {
-		bug, shape, _ := strings.Cut(name, " ")
-		shapes[bug] = append(shapes[bug], shape)
-	}
-	for _, bug := range slices.Sorted(maps.Keys(shapes)) {
-		t.Run(bug, func(t *testing.T) {
-			t.Parallel()
-			o := runs[bug].open(t)
-			for _, shape := range shapes[bug] {
-				t.Run("run"+shape, func(t *testing.T) {
-					switch f, err := scenarios.LoadFor(o.Subject, runs[bug].test+shape); {
-					case shape == "":
-						require.NoError(t, err)
-						require.True(t, verifyStatements(t, f, o, revealingSeeds), "the test does not reveal the bug")
-					case err != nil:
-						t.Log("the test does not take this shape:", err)
-					default:
-						verifyStatements(t, f, o, 1)
-					}
-				})
-			}
-		})
-	}
-}
-
-// These runs reveal bugs that need an interruption, a second switch or their own scenario.
-func TestStatementsAboutRarerFailures(t *testing.T) {
-	t.Parallel()
-	const (
-		load  = "duration: 9s\ncluster: {nodes: 3}\nclients: {count: 1, rate: 3/s, mix: {put: 100%}}\ntimeline: "
-		write = "interrupt/write/"
-	)
-	runs := map[string]bugRun{}
-	for _, run := range []bugRun{
-		{"-bug=joint-commits-by-new -quirk=joint", "rules/one-change", true},
-		{"-bug=joint-elects-by-new -quirk=joint", "rules/one-change", true},
-		{"-bug=boot-drops-vote -snapshot-every=0", "rules/durable-votes", true},
-		{"-bug=batch-commits-all -snapshot-every=0", "interrupt/repair/backlog-20", true},
-		{"-bug=idle-not-resent", "interrupt/catch-up", true},
-		{"-bug=read-needs-write", write + "end/crash-all", true},
-		{"-bug=promotion-needs-write", "interrupt/promotion", true},
-		{"-bug=forwarded-read-hangs", "interrupt/read", true},
-		{"-bug=forwarded-read-shared", "interrupt/read/leader-answers-target/overtake", true},
-		{"-bug=loser-ignores-clients", write + "leader-sends-entries-to-target/outage-target", true},
-		{"-bug=reset-ends-appends", write + "leader-sends-entries-to-target/lose", true},
-		{"-bug=timeout-ends-appends", "interrupt/join/leader-sends-configuration-to-target/outage-target", true},
-		{"-bug=compaction-stays-busy", "interrupt/compaction/target-syncs-log-json-tmp/transient-error", true},
-		{"-bug=proposals-stay-blocked", write + "leader-syncs-log-json-tmp/transient-error", true},
-		{"-bug=appends-stay-refused", write + "target-writes-log-json-tmp/transient-error", true},
-		{"-bug=apply-skips-backlog", "interrupt/catch-up/backlog-130", true},
-		{"-bug=write-needs-all", "rules/failover", true},
-		{"-bug=removal-refused", load + "[{at: 3s, remove: n3}]\nexpect: {members: [n1, n2]}", true},
-		{"-bug=reject-by-error -quirk=checkquorum", laggingQuorum, false},
-		{"-option=commit-stops-at-old", load + "[{during: 6s..7s, crash: all}]", false},
-		{"-option=leader-ignores-votes -quirk=sticky-leader -bug=append-reply-term-ignored",
-			load + "[{during: 3s..7s, partition: [[follower], rest]}]", false},
-		{"-option=save-error-ignored", load + "[{during: 3s..4500ms, disk: {fail: sync}, on: all}, " +
-			"{during: 4s..4500ms, crash: followers}, {at: 4s, crash: leader}]", false},
-		{"-option=rejection-loop", load + "[{during: 2s..6s, crash: follower}, {during: 5900ms..6100ms, crash: leader}]",
-			false},
-		{"-bug=entries-not-saved", "duration: 9s\nclients: {count: 1, rate: 10/s, keys: 4, mix: {get: 80%, put: 20%}}\n" +
-			"timeline: [{during: 4s..5s, crash: all}]\nexpect: [{always: [election-safety]}, {history: linearizable}]", false},
-		{"-bug=no-file-sync", "duration: 9s\nclients: {count: 1, rate: 10/s, keys: 4, mix: {get: 80%, put: 20%}}\n" +
-			"timeline: [{at: 1ms, disk: {unsynced: lost}}, {during: 4s..5s, crash: all}]\n" +
-			"expect: [{always: [election-safety]}, {history: linearizable}]", false},
-		{"-option=term-as-index", "rules/previous-entry", false},
-		{"-storage=torn-record-fatal", "rules/crash-recovery", false},
-		{"-option=snapshot-never-sent", "rules/snapshots", false},
-		{"-option=heartbeats-start-once", "rules/heartbeats", false},
-		{"-option=refusal-without-term", "rules/earlier-term", false},
-		{"-option=own-copy-uncounted", "rules/failover", false},
-		{"-storage=sync-retried", write + "target-syncs-journal/file-error", false},
-		{"-storage=torn-record-kept", "rules/crash-recovery", false},
-	} {
-		runs[run.flags] = run
-	}
-	names := slices.Sorted(maps.Keys(runs))
-	if !*matrix {
-		tier.Require(t, tier.CI)
-		names = tier.Sample(t, names, 1)
-	}
-	for _, name := range names {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			o, test := runs[name].open(t), runs[name].test
-			f, err := scenarios.LoadFor(o.Subject, test)
-			if strings.Contains(test, "\n") {
-				f, err = scenariotest.Parse(t, test), nil
-			}
-			require.NoError(t, err)
-			require.True(t, verifyStatements(t, f, o, revealingSeeds), "the test does not reveal the bug")
-		})
-	}
-}
-
-func TestStatementsAboutAStalledThread(t *testing.T) {
-	tier.Require(t, tier.CI)
-	t.Parallel()
-	o := withFlags(t, buildServer(t), "-option=append-race")
-	if !o.Subject.Capabilities().Has(capability.ThreadStalls) {
-		t.Skip("locks are trapped only on amd64")
-	}
-	r, _ := firstFailure(t, o, interruption.Stall, interruption.Write)
-	f, err := scenarios.LoadFor(o.Subject, r.File)
-	require.NoError(t, err)
-	require.True(t, verifyStatements(t, f, o, 1))
 }
