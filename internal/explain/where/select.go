@@ -119,8 +119,8 @@ func (s *selection) showLock() {
 		return
 	}
 	f, stack := facts[0], facts[0].line.stack()
-	if f.in.of.activity == handling && !f.in.of.message.IsReply() { // no check precedes the handler of a request
-		return
+	if of := f.in.of; of.activity == handling && !of.message.IsReply() && mentions(f.line.Function, handlerNames(of)) > 0 {
+		stack = stack[:1] // a lock around the whole handler of a request precedes all of its checks
 	}
 	for _, frame := range stack[:min(2, len(stack))] {
 		if frame.file.Go() == nil {
