@@ -56,7 +56,7 @@ var (
 	matches   = Fact{"it is known to match the leader up to", "index {last}"}
 	diskHolds = Fact{"its disk holds", "{text}"}
 	persisted = Fact{"it reports as persisted", "{text}"}
-	diskState = Fact{"it reports as persisted {text}, up to", "index {last}"}
+	diskState = Fact{"it reports as persisted {text}, and its log up to", "index {last}"}
 	diskEnds  = Fact{"it reports its log as persisted up to", "index {last}"}
 	twoValues = pairTemplate{"Two replicas of {key}",
 		Pair{Fact{"At {node}, it is", "{text}"}, but, Fact{"at {peer}, it is", "{other_text}"}}}

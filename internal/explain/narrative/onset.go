@@ -57,7 +57,7 @@ var ruleGoals = map[string]verdict.GoalKind{
 	"transfer-blocks-writes": verdict.Serve, "waits-for-minority": verdict.Serve,
 	"stuck-after-disk-error": verdict.Serve, "write-never-visible": verdict.ShowWrite,
 	"no-failover": verdict.Elect, "voter-never-campaigns": verdict.Elect, "leaving-node-abstains": verdict.Elect,
-	"new-voter-abstains": verdict.Elect, "minority-keeps-leader": verdict.Elect,
+	"new-voter-abstains": verdict.Elect, "minority-keeps-leader": verdict.Commit,
 }
 
 // IsStall reports whether failures of a kind, which may be nil, can have an onset.

@@ -13,7 +13,7 @@ import (
 
 // This file adds inputs that a node did not serve. They change no state, so no chain of causes leads to them.
 
-// addStepError adds the last message of a stall for which a core returned an error.
+// addStepError adds the last message of a stall for which a core returned a new error.
 func addStepError(f *finder, v *Violation) {
 	for _, l := range slices.Backward(recording.StepErrors(f.Run)) {
 		involved := v.behind == raftdef.None || v.behind == l.Node || v.behind == f.Events[l.Event].From

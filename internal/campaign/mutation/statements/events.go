@@ -340,7 +340,9 @@ var eventStatements = []statement{
 	}},
 	{`the thread continues`, func(s *scope, _ args) bool {
 		return slices.ContainsFunc(s.faults, func(f fault.Fault) bool {
-			return f.Stall != nil && near(int64(f.End.At), s.at)
+			// The node's own timer ends the stall, and may fire slightly after the planned time.
+			timers := s.happened(sim.EventTimer, s.subject, int64(f.End.At), int64(f.End.At)+precision)
+			return f.Stall != nil && (near(int64(f.End.At), s.at) || len(timers) > 0 && timers[0].id == s.id)
 		})
 	}},
 	{`leads a cluster of its own: (.*)`, func(s *scope, _ args) bool {

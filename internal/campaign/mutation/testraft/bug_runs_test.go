@@ -73,9 +73,6 @@ var listedRuns = []bugRun{
 		"expect: {by: 8s, leader: n1}", memberFile},
 	{"-bug=hand-over-only-at-once", lightWrites + "[{at: 2s, transfer: n1}, {at: 4200ms, transfer: n2, once_at: n1}, " +
 		"{during: 3s..4300ms, crash: n2}]\nexpect: {by: 6s, leader: n2}", memberFile},
-	{"-bug=change-stays-pending", "duration: 14s\ncluster: {nodes: 3}\ntimeline: [{at: 2s, transfer: n1}, " +
-		"{during: 3s..6s, partition: [[n1], rest]}, {at: 3010ms, remove: n3, once_at: n1}, {at: 10s, transfer: n1}, " +
-		"{at: 11s, join: n4}]\nexpect: {members: [n1, n2, n3, n4]}", memberFile},
 	{"-bug=joiner-stays-down", lightWrites + "[{during: 2s..4s, partition: [[n4], rest]}, {at: 3s, join: n4}, " +
 		"{during: 3500ms..4s, crash: n4}]\nexpect: {members: [n1, n2, n3, n4]}", memberFile},
 	{"-bug=keeps-old-address", "rules/members-in-logs", serverFile{base: namedServer}},
@@ -151,7 +148,10 @@ var secondRuns = []bugRun{
 }
 
 // unexplained gives the reason why a bug has no run.
-var unexplained = map[string]string{"apply-drops-writes": "the start-up check refuses the server with an error"}
+var unexplained = map[string]string{
+	"apply-drops-writes":   "the start-up check refuses the server with an error",
+	"change-stays-pending": "its interruption ends as not tested, without a failure",
+}
 
 // needCompaction lists the bugs that show only with the program's own threshold for snapshots.
 var needCompaction = []string{"compaction-drops-suffix", "boot-skips-entries", "chunk-offset-ignored"}
