@@ -123,7 +123,12 @@ func (w *World) Intercept(from, to raftdef.NodeID) bool {
 func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
 
 // cutsClient reports whether a cut separates a client, whose end is raftdef.None, from a node. It marks all that do.
-func (w *World) cutsClient(client ClientID, from, to raftdef.NodeID) (found bool) {
+// Every request and response passes here, so it must stay small enough to be inlined.
+func (w *World) cutsClient(client ClientID, from, to raftdef.NodeID) bool {
+	return len(w.clientCuts) > 0 && w.markClientCuts(client, from, to)
+}
+
+func (w *World) markClientCuts(client ClientID, from, to raftdef.NodeID) (found bool) {
 	for _, c := range w.clientCuts {
 		if c.partsClient(client, from, to) {
 			w.hit(c)

@@ -50,16 +50,15 @@ func (l *leaderships) at(t time.Duration) Leadership {
 	return Leadership{}
 }
 
-// Leadership returns the current state.
-func (p *Play) Leadership() Leadership { return p.leadership(p.ReachableLeader()) }
-
 // LeadershipBefore returns the state just before a time. A time in the past requires [Play.KeepLeaderships].
 func (p *Play) LeadershipBefore(t time.Duration) Leadership { return p.leaderships.at(max(t-1, 0)) }
 
 // KeepLeaderships retains every later change.
 func (p *Play) KeepLeaderships() { p.leaderships.keepAll = true }
 
-func (p *Play) leadership(leader raftdef.NodeID) Leadership {
+// Leadership returns the current state.
+func (p *Play) Leadership() Leadership {
+	leader := p.ReachableLeader()
 	l := Leadership{Leader: leader, Connected: leader != raftdef.None || p.QuorumConnected(), since: p.World.Now()}
 	if leader != raftdef.None || !l.Connected {
 		return l
