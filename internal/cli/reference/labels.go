@@ -142,7 +142,8 @@ func Labels() Table {
 			{"premise, missing evidence", "Two kinds of names under exemptions: a part of a check's definition, and " +
 				"something that the run did not show."},
 			{"stall", "A period in which the cluster makes no progress. As a fault, a delay of a thread or a sync."},
-			{"healthy quorum", "A majority of the voters that is running and connected, and that no fault affects."},
+			{"healthy quorum", "A majority of the voters that is running and connected, with working disks and " +
+				"little loss or clock drift. For the worst outage, it has no fault at all."},
 			{"healed quorum", "The random majority whose faults the expectation liveness ends. It must make progress."},
 			{"next", "Commands that explain a failure, check a fix or test more."},
 			{"replay, shrink, retest", "The commands that explain a run, reduce its scenario, and verify a fix."},
