@@ -77,20 +77,23 @@ func (m *Members) Voters(ids []raftdef.NodeID) []raftdef.NodeID {
 	return list
 }
 
-// Find returns the member of that name, nil when there is none.
+// Find returns the voter or learner with an ID, or nil if there is none.
 func (m *Members) Find(id raftdef.NodeID) *raftdef.Member {
-	for _, list := range [...][]raftdef.Member{m.Configuration.Voters, m.Configuration.Outgoing, m.Configuration.Learners} {
-		if v := MemberOf(list, id); v != nil {
-			return v
-		}
+	if v := MemberOf(m.Configuration.Voters, id); v != nil {
+		return v
 	}
-	return nil
+	if v := MemberOf(m.Configuration.Outgoing, id); v != nil {
+		return v
+	}
+	return MemberOf(m.Configuration.Learners, id)
 }
 
-// MemberOf returns the member of that name in a list, nil when there is none.
+// MemberOf returns the member with an ID, or nil if the list has none.
 func MemberOf(list []raftdef.Member, id raftdef.NodeID) *raftdef.Member {
-	if k := slices.IndexFunc(list, func(m raftdef.Member) bool { return m.ID == id }); k >= 0 {
-		return &list[k]
+	for k := range list {
+		if list[k].ID == id {
+			return &list[k]
+		}
 	}
 	return nil
 }
