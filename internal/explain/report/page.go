@@ -153,11 +153,11 @@ func noted(steps []narrative.Step) []step {
 	return all
 }
 
-// aNode begins with the name of a node, which is written small.
-var aNode = regexp.MustCompile(`^n\d`)
+// startsWithName matches a text that starts with a node or with the file of an expectation, whose case must not change.
+var startsWithName = regexp.MustCompile(`^(n\d|.+:\d+: expected )`)
 
 func capital(text string) string {
-	if text == "" || text[0] < 'a' || text[0] > 'z' || aNode.MatchString(text) {
+	if text == "" || text[0] < 'a' || text[0] > 'z' || startsWithName.MatchString(text) {
 		return text
 	}
 	return strings.ToUpper(text[:1]) + text[1:]

@@ -53,6 +53,18 @@ func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 	}
 }
 
+func TestHeadlineKeepsTheCaseOfAFileName(t *testing.T) {
+	for _, name := range []string{"tests/outage.yaml", "my tests/outage.yaml"} {
+		f, err := scenarios.Parse(name, []byte("name: outage\nduration: 1s\nexpect: [{by: end, terms: 50}]"))
+		require.NoError(t, err)
+		r := f.Run(1, scenarios.Options{})
+		var page strings.Builder
+		require.NoError(t, f.Again(&r, scenarios.Options{}).WriteReport(&page))
+		text := page.String()
+		require.Contains(t, text[strings.Index(text, "<h1"):strings.Index(text, "</h1>")], ">"+name+":3: expected ")
+	}
+}
+
 // testdata/passing.js checks the opening view, split votes, PreVote labels and node logs.
 func TestPassingPageInABrowser(t *testing.T) {
 	f := scenariotest.Parse(t, `
