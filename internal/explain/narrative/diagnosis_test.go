@@ -74,6 +74,15 @@ func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
 		a := recording.Append{Term: term, End: end}
 		return sent{4: {{Kind: wire.AppendReply, From: from, To: 1, Delivered: true, Append: a}}}
 	}
+	// n2 acknowledges the entry in events 2 and 5, and the leader announces a commit index in another.
+	announced := func(event int, commit raftdef.Index) sent {
+		s, copied := reply(3, 4, 7), reply(2, 4, 8)[4]
+		s[2], s[5] = copied, copied
+		a := recording.Append{Term: 4, Commit: commit}
+		s[event] = []recording.Transmission{{Kind: wire.Append, From: 1, To: 2, Append: a, HasCommit: true}}
+		return s
+	}
+	const short = "the replies from n3 covered its log only up to index 7"
 	unpaired := sent{4: {{Kind: wire.AppendReply, From: 3, To: 1, Delivered: true, Term: 1, Match: 9}}}
 	for _, c := range []struct {
 		traffic sent
@@ -81,7 +90,10 @@ func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
 		want    string
 	}{
 		{reply(3, 2, 9), []raftdef.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 2"},
-		{reply(3, 4, 7), []raftdef.NodeID{1, 2}, "the replies from n3 covered its log only up to index 7"},
+		{reply(3, 4, 7), []raftdef.NodeID{1, 2}, short},
+		{announced(3, 7), []raftdef.NodeID{1, 2}, short},
+		{announced(1, 7), []raftdef.NodeID{1, 2}, ""},
+		{announced(6, 8), []raftdef.NodeID{1, 2}, ""},
 		{unpaired, []raftdef.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 1"},
 		{reply(3, 2, 9), []raftdef.NodeID{1}, ""},
 		{reply(2, 2, 9), []raftdef.NodeID{1, 2}, ""},

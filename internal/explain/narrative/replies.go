@@ -29,20 +29,36 @@ func acknowledgementsTo(q query, id raftdef.NodeID, after, at int) (replies []re
 	return replies
 }
 
+// announcedCommitBelow reports whether a leader sent a commit index below index, after one event and up to another.
+func announcedCommitBelow(q query, id raftdef.NodeID, index raftdef.Index, after, at int) bool {
+	return slices.ContainsFunc(q.trafficUpTo(at), func(t recording.Transmission) bool {
+		return t.Event > after && t.Kind == wire.Append && !t.Delivered && t.From == id &&
+			t.HasCommit && t.Append.Term != 0 && t.Append.Commit < index
+	})
+}
+
 // miscountedReplies diagnoses a commit without a majority, if other replies would have completed one: replies to the
 // appends of an earlier term, or replies that cover less than the entry.
 func miscountedReplies(f *finder, v *Violation) Diagnosis {
 	id, term, index := v.Fields.Node, v.Fields.Term, v.Fields.Index
 	appended := f.lastChange(id, v.at, func(was, is state) bool { return was.LastIndex < index && index <= is.LastIndex })
 	var late, short []recording.Transmission
+	copied := map[raftdef.NodeID]bool{}
+	lastCopy := 0
 	for _, t := range acknowledgementsTo(f.query, id, f.stood(id, term, v.at), v.at) {
 		switch a := t.Append; {
+		case a.Term == term && a.End >= index && !copied[t.From]:
+			copied[t.From], lastCopy = true, t.Event
 		case slices.Contains(v.Fields.Group, t.From) || a.Term == 0:
 		case a.Term < term:
 			late = append(late, t)
 		case t.Event >= appended && a.End < index:
 			short = append(short, t)
 		}
+	}
+	// Short replies are ordinary. They are no evidence if the leader may have committed on the real copies alone.
+	if len(copied) > 0 && !announcedCommitBelow(f.query, id, index, lastCopy, v.at) {
+		short = nil
 	}
 	const shown = 4
 	for _, replies := range [][]recording.Transmission{late, short} {
