@@ -66,6 +66,10 @@ func (k *Known) NearMiss(s Symptom) (first string) {
 		if why != differentReason {
 			return text
 		}
+		if e.Reason == "" {
+			text = fmt.Sprintf("%s:%d has the same %s but no reason; add reason: %q", k.Path, e.Line, e.key(),
+				signature.Reason(s.Check, s.Fields.Reason))
+		}
 		first = cmp.Or(first, text)
 	}
 	return first

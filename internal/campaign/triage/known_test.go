@@ -180,6 +180,8 @@ func TestNearMissPrefersTheEntryWithTheSameReason(t *testing.T) {
 	halt := crash
 	halt.Code, halt.Fields.Reason = "halt", "log is corrupt"
 	require.Contains(t, parse(t, other).NearMiss(halt), ":1 has the same code but a different reason")
+	require.Contains(t, parse(t, "- {check: no-panic, code: halt}").NearMiss(halt),
+		`:1 has the same code but no reason; add reason: "log is corrupt"`)
 	both := parse(t, other+"- {check: no-panic, code: halt, reason: log is corrupt}")
 	require.Contains(t, both.NearMiss(halt), ":2 has the same code but a different site")
 }
