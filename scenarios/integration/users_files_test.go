@@ -97,7 +97,8 @@ func TestGoTestFailsADeadCluster(t *testing.T) {
 		late = head + "timeline: [{at: 1s, apply: 1h}]\n"
 	)
 	for _, c := range []struct{ text, strict, failure string }{
-		{dead, "false", "expect {during: 0s..4s, leader: none}"},
+		{dead, "false", `expect {first_leader: ">= 4s"}`},
+		{dead + `expect: {first_leader: ">= 4s"}`, "true", ""},
 		{dead + "expect: {during: 0s..4s, leader: none}", "true", ""},
 		{late, "false", ""},
 		{late, "true", "did not work in 2 of 2 runs: no request was answered from"},

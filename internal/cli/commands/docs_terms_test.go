@@ -89,8 +89,8 @@ expect: [{by: 1050ms, leader: elected}]`})
 		text += raftsim(t, strings.Fields(command)...).out
 	}
 	terms := []string{
-		"five safety properties", "worst outage", "healthy quorum", "timeout schedule", "longest wait",
-		"answered", "cluster time", "minimal scenario", "worst seed", "difference", "unrecovered", "syncs",
+		"five safety properties", "worst outage", "healthy quorum", "timeout schedule", "longest without a write",
+		"slowest request", "cluster time", "minimal scenario", "worst seed", "difference", "unrecovered", "syncs",
 	}
 	for _, term := range terms {
 		assert.Contains(t, strings.Join(strings.Fields(text), " "), term)

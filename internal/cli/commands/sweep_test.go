@@ -109,7 +109,7 @@ func TestSweepNamesTheGapOfOneCombination(t *testing.T) {
 func TestSweepSummaryHasDowntimeAndSupportedPercentiles(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": leaderCrash})
 	const command = "sweep a.yaml@duration=1.5s --vary cluster.pre_vote=false,true --seeds "
-	require.NotRegexp(t, ` p99`, exits(t, console.ExitPass, command+"1..99"))
+	require.NotRegexp(t, `median +p99`, exits(t, console.ExitPass, command+"1..99"))
 	require.Regexp(t, `mean failover +median +p99 +max +mean downtime +max\s`,
 		exits(t, console.ExitPass, command+"1..100"))
 }

@@ -25,7 +25,7 @@ func TestVerdictIsTheLastLineOfEveryView(t *testing.T) {
 		} {
 			out := exits(t, code, command+" "+verdict+".yaml")
 			require.Regexp(t, `\n`+verdict+`.*\n$`, out, command)
-			require.Regexp(t, `(?m)^available: +commits`, out, command)
+			require.Regexp(t, `(?m)^available: +(first|no) leader `, out, command)
 			if verdict == "FAIL" {
 				require.Regexp(t, `(?m)^ *FAIL.yaml:5: expected a leader by 1ms, but none was elected`, out, command)
 			}
@@ -33,6 +33,15 @@ func TestVerdictIsTheLastLineOfEveryView(t *testing.T) {
 	}
 	for _, command := range []string{"fuzz --count 2 --details --out out.jsonl", "merge --details out.jsonl"} {
 		require.Regexp(t, `\nPASS.*\n$`, exits(t, 0, command))
+	}
+}
+
+func TestOutageHasALabelOfItsOwn(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	for _, command := range []string{"run INCOMPLETE.yaml", "replay INCOMPLETE.yaml --seed 1"} {
+		out := exits(t, console.ExitPass, command)
+		require.Regexp(t, `(?m)^outage: +no leader was elected.*\n +if that is intended, expect \{`, out, command)
+		require.NotContains(t, out, "a working cluster", command)
 	}
 }
 

@@ -58,13 +58,17 @@ func Labels() Table {
 			{"five safety properties", "Those of the paper's Figure 3: election-safety, leader-append-only, " +
 				"log-matching, leader-completeness and state-machine-safety."},
 			{"linearizable", "Each operation seems to take effect at one moment between its request and its response."},
-			{"available", "The share of a scenario's duration outside waits of over two election timeouts, the longest " +
-				"wait, any member that lagged, and the numbers of leaders and of answered requests."},
-			{"longest wait", "The longest time from an unmet demand for a commit, a write or a read to the next " +
-				"success."},
-			{"lagged, out of service", "A running member had not applied a committed entry. A member is out of service " +
-				"if it is stopped, paused or wiped at the end."},
-			{"answered, refused", "The requests that got a response, and the writes that the store rejected."},
+			{"available", "What a written scenario's cluster did since its first leader. Each figure is from the run in " +
+				"which it was worst, and t= marks a moment."},
+			{"longest without a write", "The longest time in which clients waited and no write was acknowledged. " +
+				"Expectations call it downtime."},
+			{"slowest request, longest wait", "The longest time from a request to its response, with retries, or until " +
+				"its client gave up."},
+			{"entries behind, out of service", "A running member had not applied so many committed entries. A member is " +
+				"out of service if it is stopped, paused or wiped at the end."},
+			{"given up, answered, refused", "The requests that a client abandoned, those that got a response, and the " +
+				"writes that the store rejected."},
+			{"outage", "The cluster did not work, and the scenario does not expect that, so the result is incomplete."},
 			{"seeds, continue", "The seeds that a campaign has run, and the command that runs the next ones."},
 			{"generator, fuzz-aimed, fuzz-random, fuzz-priority, fuzz-timeouts, fuzz-walks", "In place of a scenario, " +
 				"the name fuzz-STRATEGY stands for the scenario that this strategy generates from the seed. The default " +

@@ -3,45 +3,60 @@ package render
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/engine/availability"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
 )
 
 // maxAvailable bounds the scenarios whose availability a short result has.
 const maxAvailable = 5
 
-// PrintAvailability prints a summary, which may be nil or empty, on at most two lines. name may be "".
+// PrintAvailability prints a summary, which may be nil or empty, and breaks lines between its clauses. name may be "".
 func PrintAvailability(s console.Streams, name string, summary *availability.Summary) {
 	if summary == nil || summary.Runs == 0 {
 		return
 	}
 	clauses := summary.Clauses()
+	label, line := "available", clauses[0]
 	if name != "" {
-		clauses[0] = name + ": " + clauses[0]
+		line = name + ": " + line
 	}
-	const columns = console.ScreenColumns - labelColumns
-	width := func(clauses []string) int { return console.ColumnsOf(strings.Join(clauses, "; ")) }
-	n := len(clauses)
-	for n > 1 && width(clauses[:n]) > columns {
-		n--
+	for _, clause := range clauses[1:] {
+		if longer := line + "; " + clause; console.ColumnsOf(longer) <= console.ScreenColumns-labelColumns {
+			line = longer
+			continue
+		}
+		PrintItem(s, label, line)
+		label, line = "", clause
 	}
-	first, second := strings.Join(clauses[:n], "; "), strings.Join(clauses[n:], "; ")
-	if width(clauses[n:]) > columns { // the first line has to take a part of a clause
-		lines := console.BreakLine(first+"; "+second, columns)
-		first, second = lines[0], strings.Join(lines[1:], " ")
+	PrintItem(s, label, line)
+}
+
+// outageLabel replaces "not tested" in the short result of a cluster that did not work.
+const outageLabel = "outage"
+
+// printOutage prints the gap of a run whose cluster did not work, and returns the result without that gap.
+func printOutage(s console.Streams, r *scenarios.Result) *scenarios.Result {
+	i := slices.IndexFunc(r.Obligations, func(o obligation.Obligation) bool {
+		return o.Name == noeffect.WorkingCluster && o.IsGap()
+	})
+	if i < 0 {
+		return r
 	}
-	PrintCommand(s, "available", first)
-	if second != "" {
-		PrintCommand(s, "", second)
-	}
+	PrintItem(s, outageLabel, r.Obligations[i].Reason)
+	PrintCommand(s, "", r.Obligations[i].Remedy)
+	rest := *r
+	rest.Obligations = slices.Delete(slices.Clone(r.Obligations), i, i+1)
+	return &rest
 }
 
 // printAvailability prints the availability of the written scenarios that the user has chosen. If there are more than
-// most, it prints the user's own files that were least available.
+// most, it prints the user's own files with the longest outages.
 func (r *Runner) printAvailability(s console.Streams, most int) {
 	rows := slices.DeleteFunc(slices.Clone(r.table.Rows), func(row *assess.Row) bool {
 		return r.campaign.Default || row.Account.Generated || row.Account.Availability.Runs == 0
@@ -49,7 +64,7 @@ func (r *Runner) printAvailability(s console.Streams, most int) {
 	if len(rows) > most {
 		rows = slices.DeleteFunc(rows, func(row *assess.Row) bool { return row.Account.BuiltIn })
 		slices.SortStableFunc(rows, func(a, b *assess.Row) int {
-			return cmp.Compare(a.Account.Availability.Lowest(), b.Account.Availability.Lowest())
+			return cmp.Compare(b.Account.Availability.LongestOutage(), a.Account.Availability.LongestOutage())
 		})
 	}
 	for _, row := range rows[:min(len(rows), most)] {

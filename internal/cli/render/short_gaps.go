@@ -79,8 +79,10 @@ func namesInALine(names []string) string {
 }
 
 func (g gapLine) print(s console.Streams, m *mutant.Flag) {
-	text := namesInALine(g.names)
-	if why := cmp.Or(g.Why, g.Part); why != "" {
+	label, text := "not tested", namesInALine(g.names)
+	if g.What == noeffect.WorkingCluster {
+		label, text = outageLabel, g.Why
+	} else if why := cmp.Or(g.Why, g.Part); why != "" {
 		text += ": " + why
 	}
 	remedy := s.InProse(g.Remedy)
@@ -92,7 +94,7 @@ func (g gapLine) print(s console.Streams, m *mutant.Flag) {
 		console.ColumnsOf(both) <= console.ScreenColumns-labelColumns {
 		text, step = both, ""
 	}
-	PrintItem(s, "not tested", text)
+	PrintItem(s, label, text)
 	if step != "" && remedy != "" {
 		printWithBlock(s, "", remedy)
 	} else if step != "" {

@@ -3,6 +3,7 @@ package availability
 import (
 	"time"
 
+	"raftsim/internal/engine/measure"
 	"raftsim/raft/raftdef"
 )
 
@@ -19,21 +20,21 @@ type OpenWait struct {
 
 // OpenWaits lists the waits in progress, each cause before its effects.
 func (r *Recorder) OpenWaits(now time.Duration) (open []OpenWait) {
-	if r.quorum.waiting {
-		return []OpenWait{{Service: Quorum, Start: r.quorum.since, From: r.quorum.since, To: now}}
+	if r.quorum.Waiting || r.quorumAt == now { // a quorum that returns as the run ends has done nothing yet
+		return []OpenWait{{Service: Quorum, Start: r.quorum.Since, From: r.quorum.Since, To: now}}
 	}
-	add := func(service Service, c *clock, to time.Duration) {
-		if c.waiting {
-			open = append(open, OpenWait{Service: service, Start: c.since, From: max(c.since, r.quorumAt), To: to})
+	add := func(service Service, c *measure.Waits, to time.Duration) {
+		if c.Waiting {
+			open = append(open, OpenWait{Service: service, Start: c.Since, From: max(c.Since, r.quorumAt), To: to})
 		}
 	}
 	add(Commits, &r.commits, now)
-	add(Requests, &r.all.clock, r.all.lastDemand(now))
-	add(Writes, &r.writes.clock, r.writes.lastDemand(now))
-	add(Reads, &r.reads.clock, r.reads.lastDemand(now))
+	add(Requests, &r.clients.All.Waits, r.clients.All.LastDemand(now))
+	add(Writes, &r.clients.Writes.Waits, r.clients.Writes.LastDemand(now))
+	add(Reads, &r.clients.Reads.Waits, r.clients.Reads.LastDemand(now))
 	for id := range r.members {
-		if m := &r.members[id]; m.waiting {
-			open = append(open, OpenWait{Replica, raftdef.NodeID(id), m.since, m.stuckSince, now})
+		if m := &r.members[id]; m.Waiting {
+			open = append(open, OpenWait{Replica, raftdef.NodeID(id), m.Since, m.stuckSince, now})
 		}
 	}
 	return open
@@ -44,10 +45,10 @@ func (r *Recorder) LastCommit() (time.Duration, bool) { return r.committedAt, r.
 
 // Unanswered returns how long clients have waited for their first answer, or 0 if they got one.
 func (r *Recorder) Unanswered(now time.Duration) time.Duration {
-	if r.all.served || !r.all.used {
+	if r.clients.All.Served || !r.clients.All.Used {
 		return 0
 	}
-	return r.all.lastDemand(now) - r.all.since
+	return r.clients.All.LastDemand(now) - r.clients.All.Since
 }
 
 // Run describes the run that a recorder has followed.
@@ -61,61 +62,57 @@ type Run struct {
 	Down []raftdef.NodeID
 }
 
-// Summarize returns the measurements from time 0 to now.
+// Summarize ends the recording, and returns the measurements from time 0 to now. [Recorder.Complete] adds the rest.
 func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
-	s := &Summary{Runs: 1, Requests: r.asked, Answered: r.answered, Refused: r.refused, Latency: r.latency}
-	closed := func(service Service, c clock, to time.Duration) clock {
+	r.clients, r.leaderless = *measure.ClientsOf(r.meter), r.meter.Run(now).Leaderless
+	c := &r.clients
+	s := &Summary{Runs: 1, Requests: c.Requests, Answered: c.Answered, Refused: c.Refused, Latency: c.Latency}
+	closed := func(service Service, w measure.Waits, to time.Duration) (longest Wait, share Share) {
 		patience := r.patience
-		if !c.served && service != Replica && !r.all.served {
-			patience = 0 // a service that has never worked is not 100% available, however short the run
+		if !w.Served && service != Replica && !c.All.Served {
+			patience = 0 // a service that has never worked was down, however short the run
 		}
-		if c.waiting {
-			c.add(Wait{Start: c.since, Length: to - c.since, Open: to == now, CutShort: run.CutShort}, patience)
+		waiting := w.Waiting
+		w.Succeed(to, patience)
+		longest = Wait{Service: service, Start: w.Longest.Start, Length: w.Longest.Length, Seed: run.Seed}
+		if waiting && w.Longest.Start == w.Since {
+			longest.Open, longest.CutShort = to == now, run.CutShort
 		}
-		c.longest.Service, c.longest.Seed = service, run.Seed
-		return c
+		return longest, Share{Time: now, Down: w.Down}
 	}
-	measure := func(service Service, c clock, to time.Duration) Share {
-		if !c.used {
-			return Share{}
+	shareOf := func(service Service, w measure.Waits, to time.Duration) Share {
+		longest, share := closed(service, w, to)
+		if longest.Length > s.Longest.Length {
+			s.Longest = longest
 		}
-		c = closed(service, c, to)
-		if c.longest.Length > s.Longest.Length {
-			s.Longest = c.longest
-		}
-		return Share{Time: now, Down: c.down}
-	}
-	ofRequests := func(service Service, q requests) Share {
-		to := q.lastDemand(now)
-		// Blocked clients send no further requests, so a final silence counts for both kinds.
-		if last := r.all.lastDemand(now); r.all.waiting && last-r.all.since > r.patience {
-			if !q.waiting || r.all.since < q.since {
-				q.waiting, q.since = true, r.all.since
-			}
-			to = last
-		}
-		return measure(service, q.clock, to)
+		return share
 	}
 	if run.Roles {
 		s.Leaders = &Range{run.Leaders, run.Leaders}
 		if run.Commits {
-			s.Commits = measure(Commits, r.commits, now)
+			s.Commits = shareOf(Commits, r.commits, now)
 		} else {
-			s.Leader = measure(Leader, r.commits, now)
+			s.Leader = shareOf(Leader, r.commits, now)
 		}
 	}
-	s.Writes, s.Reads = ofRequests(Writes, r.writes), ofRequests(Reads, r.reads)
-	if !r.writes.used && !r.reads.used { // opening a session is a write
-		s.Writes = ofRequests(Writes, r.all)
+	if c.Writes.Used || c.All.Used && !c.Reads.Used { // opening a session is a write
+		s.Writes = shareOf(Writes, c.Writes.Waits, c.All.LastDemand(now))
 	}
-	s.Quorum = Share{Time: now, Down: closed(Quorum, r.quorum, now).down}
-	for id := range r.members {
-		if w := closed(Replica, r.members[id].clock, now).longest; w.Length > max(r.patience, s.Lag.Length) {
+	if c.Reads.Used {
+		s.Reads = shareOf(Reads, c.Reads.Waits, c.All.LastDemand(now))
+	}
+	_, s.Quorum = closed(Quorum, r.quorum, now)
+	for id, m := range r.members {
+		if w, _ := closed(Replica, m.Waits, now); w.Length > max(r.patience, s.Lag.Length) {
 			s.Lag = w
 		}
+		s.Worst.Behind.keepWorse(m.furthest.ofSeed(run.Seed))
+		if m.furthest.Open && m.seenAt == now {
+			s.Worst.EndsBehind.keepWorse(r.lagOf(raftdef.NodeID(id), m.applied).ofSeed(run.Seed))
+		}
 	}
-	for id := range r.members {
-		w := closed(Replica, r.members[id].clock, now).longest
+	for id, m := range r.members {
+		w, _ := closed(Replica, m.Waits, now)
 		if s.Lag.Length > 0 && (w.Start-s.Lag.Start).Abs() <= r.patience && w.Length >= s.Lag.Length*3/4 {
 			s.Lag.Nodes = append(s.Lag.Nodes, raftdef.NodeID(id))
 		}

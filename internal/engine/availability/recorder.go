@@ -1,105 +1,38 @@
-// Package availability measures when a cluster committed entries, answered its clients and kept its members up to date.
+// Package availability sums up what a cluster did for its clients and its members. Package measure supplies the
+// leaders and the requests, as it does for expectations; this package adds the quorum, the commits and the members.
 //
-// A wait lasts from the first unmet demand to the next success. Only a wait of more than two election timeouts counts
-// as unavailability, because an ordinary failover takes up to that long. Recording causes no event, and its memory does
-// not grow with the length of the run.
+// Recording causes no event, and its memory does not grow with the length of the run.
 package availability
 
 import (
 	"time"
 
-	"raftsim/raft/kv"
+	"raftsim/internal/engine/measure"
 	"raftsim/raft/raftdef"
 )
 
-// clock follows the waits for one service.
-type clock struct {
-	// used is set by the first demand, and served by the first success.
-	used, served, waiting bool
-	since                 time.Duration
-	// down is the sum of the long waits that have ended, and downUntil the end of the latest.
-	down, downUntil time.Duration
-	longest         Wait
-}
-
-func (c *clock) demand(now time.Duration) {
-	if !c.waiting {
-		c.used, c.waiting, c.since = true, true, now
-	}
-}
-
-func (c *clock) succeed(now, patience time.Duration) {
-	if c.waiting {
-		c.add(Wait{Start: c.since, Length: now - c.since}, patience)
-	}
-	c.served, c.waiting = true, false
-}
-
-func (c *clock) add(w Wait, patience time.Duration) {
-	if w.Length > patience {
-		c.down += w.Length
-		c.downUntil = w.Start + w.Length
-	}
-	if w.Length > c.longest.Length {
-		c.longest = w
-	}
-}
-
-// requests is the clock of a kind of request. Giving up does not end a wait.
-type requests struct {
-	clock
-	inFlight int
-	// gaveUpAt is when the latest request was abandoned.
-	gaveUpAt time.Duration
-}
-
-func (q *requests) begin(now time.Duration) {
-	q.inFlight++
-	q.demand(now)
-}
-
-func (q *requests) end(now, patience time.Duration, answered bool) {
-	q.inFlight--
-	if !answered {
-		q.gaveUpAt = now
-		return
-	}
-	q.succeed(now, patience)
-	if q.inFlight > 0 {
-		q.demand(now)
-	}
-}
-
-// lastDemand returns the last moment at which a client was waiting. Nothing is known of the service after that.
-func (q *requests) lastDemand(now time.Duration) time.Duration {
-	if q.inFlight > 0 {
-		return now
-	}
-	return q.gaveUpAt
-}
-
-type request struct {
-	active bool
-	since  time.Duration
-	// kind is nil while the client opens a session.
-	kind *requests
-}
-
 // member waits until it has applied target, the commit index at the start of its wait.
 type member struct {
-	clock
+	measure.Waits
 	applied, target raftdef.Index
 	// stuckSince is the last sample at which the member had advanced, or had no link to a leader.
 	stuckSince time.Duration
-	// behindAt is the last sample of the current wait.
-	behindAt time.Duration
+	// seenAt is the last sample that had the member.
+	seenAt time.Duration
+	// furthest is the sample at which it lacked the most entries. It is open until the member has caught up.
+	furthest Figure[uint64]
 }
 
-// Recorder follows one run. Requests and changes of leader have exact times, whereas indexes are sampled.
+// Recorder follows one run. Changes of the leader and the quorum have exact times, whereas indexes are sampled.
 type Recorder struct {
+	// meter receives the leaders and the requests. clients and leaderless are its totals at the end of the recording.
+	meter      *measure.Recorder
+	clients    measure.Clients
+	leaderless time.Duration
+	// patience is the longest wait that a [Share] leaves out: an ordinary failover takes two election timeouts.
 	patience time.Duration
 
-	quorum, commits clock
+	quorum, commits measure.Waits
 	// quorumAt is when a quorum was last restored.
 	quorumAt time.Duration
 	led      bool
@@ -109,86 +42,27 @@ type Recorder struct {
 	// members are indexed by node ID.
 	members []member
 
-	// all includes the requests for a session.
-	all, writes, reads requests
-	clients            []request
-	asked, answered    uint64
-	refused            uint64
-	latency            time.Duration
+	// Every healthy follower lacks the newest entries, until a heartbeat tells it that they are committed. A member is
+	// behind only if it lacks due, which was committed at least grace ago. nextDue was committed by nextDueAt.
+	due, nextDue     raftdef.Index
+	grace, nextDueAt time.Duration
 }
 
-// NewRecorder returns the recorder of a cluster at time 0, given its longest election timeout.
-func NewRecorder(nodes int, electionTimeout time.Duration) *Recorder {
-	r := &Recorder{patience: 2 * electionTimeout, members: make([]member, nodes+1)}
-	r.commits.demand(0)
+// NewRecorder returns the recorder of a cluster at time 0, given its longest election timeout and the time in which a
+// healthy follower learns of a commit.
+func NewRecorder(meter *measure.Recorder, nodes int, electionTimeout, grace time.Duration) *Recorder {
+	r := &Recorder{meter: meter, patience: 2 * electionTimeout, grace: grace, members: make([]member, nodes+1)}
+	measure.ClientsOf(meter).Patience = r.patience
+	r.commits.Demand(0)
 	return r
 }
-
-// Begin records a request. The operation that follows [kv.Open] is part of the same request.
-func (r *Recorder) Begin(now time.Duration, client int, op kv.Op) {
-	for len(r.clients) <= client {
-		r.clients = append(r.clients, request{})
-	}
-	q := &r.clients[client]
-	if !q.active {
-		*q = request{active: true, since: now}
-		r.asked++
-		r.all.begin(now)
-	}
-	switch op {
-	case kv.Open:
-		return
-	case kv.Get:
-		q.kind = &r.reads
-	default:
-		q.kind = &r.writes
-	}
-	q.kind.begin(now)
-}
-
-// End records that a request was answered, or that its client gave up.
-func (r *Recorder) End(now time.Duration, client int, answered bool) {
-	q := r.clients[client]
-	r.clients[client] = request{}
-	if answered {
-		r.shareOutage(now)
-	}
-	r.all.end(now, r.patience, answered)
-	if q.kind != nil {
-		q.kind.end(now, r.patience, answered)
-	}
-	if answered {
-		r.answered++
-		r.latency += now - q.since
-	}
-}
-
-// shareOutage counts a period without answers and commits against both writes and reads, when its first answer
-// arrives. Blocked clients send no further requests, so one kind may have had no demand.
-func (r *Recorder) shareOutage(now time.Duration) {
-	start, c := r.all.since, &r.commits
-	noCommits := c.downUntil > start || c.waiting && now-c.since > r.patience
-	if now-start <= r.patience || !noCommits {
-		return
-	}
-	for _, kind := range [...]*requests{&r.writes, &r.reads} {
-		if kind.waiting {
-			kind.down += max(kind.since-start, 0)
-		} else {
-			kind.down += now - start
-		}
-	}
-}
-
-// Refuse records that the next answer rejects a write.
-func (r *Recorder) Refuse() { r.refused++ }
 
 // Quorum records whether some node can reach a quorum from now on.
 func (r *Recorder) Quorum(now time.Duration, connected bool) {
 	if !connected {
-		r.quorum.demand(now)
-	} else if r.quorum.waiting {
-		r.quorum.succeed(now, r.patience)
+		r.quorum.Demand(now)
+	} else if r.quorum.Waiting {
+		r.quorum.Succeed(now, r.patience)
 		r.quorumAt = now
 	}
 }
@@ -205,10 +79,16 @@ func (r *Recorder) Log(now time.Duration, led, pending bool, commit raftdef.Inde
 		if r.led { // the success may have directly followed the previous sample
 			earliest = r.sampledAt
 		}
-		r.commits.succeed(earliest, r.patience)
+		r.commits.Succeed(earliest, r.patience)
 	}
 	if !led || pending {
-		r.commits.demand(now)
+		r.commits.Demand(now)
+	}
+	switch {
+	case !led || !r.led: // followers learn of no commit without a leader
+		r.due, r.nextDue, r.nextDueAt = 0, commit, now
+	case now-r.nextDueAt >= r.grace:
+		r.due, r.nextDue, r.nextDueAt = r.nextDue, commit, now
 	}
 	r.led, r.sampledAt = led, now
 }
@@ -217,23 +97,35 @@ func (r *Recorder) Log(now time.Duration, led, pending bool, commit raftdef.Inde
 func (r *Recorder) Member(id raftdef.NodeID, applied, commit raftdef.Index, linked func(raftdef.NodeID) bool) {
 	m, now := &r.members[id], r.sampledAt
 	switch {
-	case !m.waiting:
+	case !m.Waiting:
 	case applied >= m.target:
-		m.succeed(m.behindAt, r.patience)
-	case !r.led && r.commits.since-m.since < r.patience/4:
-		m.waiting = false // no follower learns of the last commits of a lost leader
+		m.Succeed(m.seenAt, r.patience)
+	case !r.led && r.commits.Since-m.Since < r.patience/4:
+		m.Waiting = false // no follower learns of the last commits of a lost leader
 	case applied != m.applied || !r.led || !linked(id):
 		m.stuckSince = now
 	}
-	if !m.waiting && applied < commit {
-		m.demand(now)
+	if !m.Waiting && applied < commit {
+		m.Demand(now)
 		m.target, m.stuckSince = commit, now
 	}
-	m.applied, m.behindAt = applied, now
+	if applied < r.due {
+		m.furthest.keepWorse(r.lagOf(id, applied))
+	}
+	if r.due > 0 {
+		m.furthest.Open = applied < r.due
+	}
+	m.applied, m.seenAt = applied, now
+}
+
+// lagOf returns the committed entries that a member lacks in the latest sample.
+func (r *Recorder) lagOf(id raftdef.NodeID, applied raftdef.Index) Figure[uint64] {
+	behind := r.commit - min(applied, r.commit)
+	return Figure[uint64]{Value: uint64(behind), Of: uint64(r.commit), At: r.sampledAt, Name: id.String()}
 }
 
 // Absent adds a node to the latest sample that is no running member, or whose progress is unknown.
 func (r *Recorder) Absent(id raftdef.NodeID) {
 	m := &r.members[id]
-	m.succeed(m.behindAt, r.patience)
+	m.Succeed(m.seenAt, r.patience)
 }

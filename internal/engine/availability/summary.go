@@ -26,12 +26,15 @@ const (
 
 // Summary is the availability in one or more runs of a scenario. It does not depend on the order of the runs.
 type Summary struct {
-	Runs    uint64 `json:"runs"`
-	Quorum  Share  `json:"quorum,omitzero"`
-	Leader  Share  `json:"leader,omitzero"`
-	Commits Share  `json:"commits,omitzero"`
-	Writes  Share  `json:"writes,omitzero"`
-	Reads   Share  `json:"reads,omitzero"`
+	Runs uint64 `json:"runs"`
+	// Worst has the figures that results print. It is zero in the summaries that older releases have saved.
+	Worst Figures `json:"worst,omitzero"`
+
+	Quorum  Share `json:"quorum,omitzero"`
+	Leader  Share `json:"leader,omitzero"`
+	Commits Share `json:"commits,omitzero"`
+	Writes  Share `json:"writes,omitzero"`
+	Reads   Share `json:"reads,omitzero"`
 	// Longest is the longest wait for a commit or an answer, and Lag the longest of a member.
 	Longest Wait `json:"longest_wait,omitzero"`
 	Lag     Wait `json:"lag,omitzero"`
@@ -47,7 +50,8 @@ type Summary struct {
 	Outage Outage `json:"unexpected_outage,omitzero"`
 }
 
-// Share is the time measured, and the part of it that was spent in long waits. It is zero without a demand.
+// Share is the time measured, and the part of it that was spent in waits of more than two election timeouts. It is zero
+// without a demand. Only JSON has it.
 type Share struct {
 	Time time.Duration `json:"time_ns"`
 	Down time.Duration `json:"down_ns"`
@@ -94,6 +98,7 @@ type Outage struct {
 // Merge adds the runs of another summary.
 func (s *Summary) Merge(other *Summary) {
 	s.Runs += other.Runs
+	s.Worst.merge(&other.Worst)
 	s.Quorum.merge(other.Quorum)
 	s.Leader.merge(other.Leader)
 	s.Commits.merge(other.Commits)

@@ -11,72 +11,141 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// Clauses describes the summary, with the shares of time first.
+// Clauses describes the summary. No threshold changes a figure: one is left out only if it is zero, or if another
+// clause has about the same.
 func (s *Summary) Clauses() []string {
-	clauses := []string{s.shares()}
-	if w := s.Longest; w.Length > 0 {
-		clauses = append(clauses, fmt.Sprintf("longest wait %v for a %s (%s)", Round(w.Length), w.Service, w.when()))
+	f := &s.Worst
+	if *f == (Figures{}) {
+		return append([]string{s.longestWait()}, s.members()...)
 	}
-	if w := s.Lag; w.Length > 0 {
-		clauses = append(clauses, fmt.Sprintf("%s lagged %v (%s)", nameMembers(w.Nodes), Round(w.Length), w.when()))
-	}
-	if d := s.Down; len(d.Nodes) > 0 {
-		clauses = append(clauses, fmt.Sprintf("%s ended out of service (seed %d)", nameMembers(d.Nodes), d.Seed))
-	}
-	if s.Leaders != nil && s.Runs > 1 {
-		clauses = append(clauses, s.Leaders.count("leader")+" per run")
-	} else if s.Leaders != nil {
-		clauses = append(clauses, s.Leaders.count("leader"))
-	}
-	if s.Requests > 0 {
-		text := fmt.Sprintf("%s of %s answered", phrase.Grouped(s.Answered), phrase.Grouped(s.Requests))
-		if s.Answered > 0 {
-			text += fmt.Sprintf(" (mean %v)", Round(s.Latency/time.Duration(s.Answered)))
-		}
-		if s.Refused > 0 {
-			text += ", " + phrase.Count(s.Refused, "write") + " refused"
-		}
-		clauses = append(clauses, text)
+	leaders, losses := s.leaders(), append(s.losses(), s.members()...)
+	// A cluster without any incident takes one line, so its short waits come without their times.
+	brief := len(leaders)+len(losses) == 0 && max(f.Downtime.Value, f.Unread.Value) < time.Second
+	clauses := slices.Concat(leaders, s.requests(brief), losses)
+	switch first := f.FirstLeader; {
+	case first.Open:
+		return slices.Insert(clauses, 0, "no leader in "+length(first.Value)+s.note(first.Seed))
+	case first.Value > 0 && len(clauses) == 0:
+		return []string{s.firstLeader() + "always a leader"}
+	case first.Value > 0:
+		clauses[0] = s.firstLeader() + clauses[0]
 	}
 	return clauses
 }
 
 func (s *Summary) String() string { return strings.Join(s.Clauses(), "; ") }
 
-// shares names the services with the same percentage together.
-func (s *Summary) shares() string {
-	type named struct {
-		name string
-		Share
+// longestWait describes a summary without figures: that of an older release, or of a run that has shown nothing.
+func (s *Summary) longestWait() string {
+	w := s.Longest
+	if w.Length == 0 {
+		return "not measured, because the nodes show no roles and no client has sent a request"
 	}
-	all := []named{{"a leader", s.Leader}, {"commits", s.Commits}, {"writes", s.Writes}, {"reads", s.Reads}}
-	all = slices.DeleteFunc(all, func(n named) bool { return n.Time == 0 })
-	if s.Quorum.Down > 0 || len(all) == 0 {
-		all = append(all, named{"a quorum", s.Quorum})
+	return fmt.Sprintf("longest without a %s %s%s", w.Service, length(w.Length), s.note(w.Seed, "from "+Moment(w.Start)))
+}
+
+// firstLeader starts the text, because the other figures leave out the time before.
+func (s *Summary) firstLeader() string {
+	if s.Runs > 1 {
+		return "first leader by " + Moment(s.Worst.FirstLeader.Value) + ", then "
 	}
-	var groups, names []string
-	for i, n := range all {
-		names = append(names, n.name)
-		if i == len(all)-1 || all[i+1].percent() != n.percent() {
-			groups, names = append(groups, fmt.Sprintf("%s %d%%", phrase.And(names), n.percent())), nil
+	return "first leader at " + Moment(s.Worst.FirstLeader.Value) + ", then "
+}
+
+func (s *Summary) leaders() (clauses []string) {
+	if f := s.Worst.Leaderless; f.Value > 0 {
+		text := fmt.Sprintf("no leader for %s of %s", length(f.Value), length(f.Of))
+		if f.Open {
+			text += ", and none at the end"
 		}
+		clauses = append(clauses, text+s.note(f.Seed))
 	}
-	groups[0] += " of the time"
-	return strings.Join(groups, ", ")
+	switch r := s.Leaders; {
+	case r == nil || r.Max < 2:
+	case r.Min < r.Max:
+		clauses = append(clauses, fmt.Sprintf("%d to %d leaders per run", r.Min, r.Max))
+	case s.Runs > 1:
+		clauses = append(clauses, fmt.Sprintf("%d leaders per run", r.Max))
+	default:
+		clauses = append(clauses, fmt.Sprintf("%d leaders", r.Max))
+	}
+	return clauses
 }
 
-// percent rounds down, so that 100 means that no wait was long.
-func (s Share) percent() int64 {
-	if s.Down == 0 {
-		return 100
+func (s *Summary) requests(brief bool) (clauses []string) {
+	f := &s.Worst
+	without := func(what string, wait Figure[time.Duration]) {
+		text := fmt.Sprintf("longest without a %s %s", what, length(wait.Value))
+		if !brief {
+			text += s.note(wait.Seed, "from "+Moment(wait.At))
+		}
+		clauses = append(clauses, text)
 	}
-	return min(99, (s.Time-s.Down).Microseconds()*100/max(s.Time.Microseconds(), 1))
+	if f.Downtime.Value > 0 {
+		without("write", f.Downtime)
+	}
+	if f.Unread.Value > 2*f.Downtime.Value {
+		without("read", f.Unread)
+	}
+	if f.LatencyMax.Value > 0 {
+		quantiles := "median " + length(f.LatencyP50.Value)
+		if s.Runs > 1 {
+			quantiles = "median up to " + length(f.LatencyP50.Value)
+		}
+		if p99 := length(f.LatencyP99.Value); !brief && p99 != length(f.LatencyMax.Value) {
+			quantiles += ", p99 " + p99
+		}
+		clauses = append(clauses, fmt.Sprintf("slowest request %s (%s)", length(f.LatencyMax.Value), quantiles))
+	}
+	return clauses
 }
 
-// Lowest returns the percentage of the least available service.
-func (s *Summary) Lowest() int64 {
-	return min(s.Leader.percent(), s.Commits.percent(), s.Writes.percent(), s.Reads.percent())
+// losses describes the requests that were not served.
+func (s *Summary) losses() (clauses []string) {
+	f := &s.Worst
+	if a := f.Abandoned; a.Value > 0 {
+		clauses = append(clauses, fmt.Sprintf("%s requests given up%s", part(a), s.note(a.Seed)))
+	}
+	if u := f.Unserved; u.Value > 2*max(f.Downtime.Value, f.Unread.Value) && u.Value > f.LatencyMax.Value {
+		clauses = append(clauses, fmt.Sprintf("%s got no answer for %s%s",
+			u.Name, length(u.Value), s.note(u.Seed, "from "+Moment(u.At))))
+	}
+	if s.Refused > 0 {
+		clauses = append(clauses, part(Figure[uint64]{Value: s.Refused, Of: s.Requests})+" requests refused in all")
+	}
+	return clauses
 }
+
+func (s *Summary) members() (clauses []string) {
+	furthest, atEnd := s.Worst.Behind, s.Worst.EndsBehind
+	if furthest.Value > atEnd.Value {
+		text := fmt.Sprintf("%s was %s entries behind at %s", furthest.Name, part(furthest), Moment(furthest.At))
+		if !furthest.Open {
+			text += ", and caught up"
+		}
+		clauses = append(clauses, text+s.note(furthest.Seed))
+	}
+	if atEnd.Value > 0 {
+		clauses = append(clauses, fmt.Sprintf("%s ended %s entries behind%s", atEnd.Name, part(atEnd), s.note(atEnd.Seed)))
+	}
+	if d := s.Down; len(d.Nodes) > 0 {
+		clauses = append(clauses, nameMembers(d.Nodes)+" ended out of service"+s.note(d.Seed))
+	}
+	return clauses
+}
+
+// note puts details into parentheses, with the seed if the summary has several runs.
+func (s *Summary) note(seed uint64, details ...string) string {
+	if s.Runs > 1 {
+		details = append(details, fmt.Sprintf("seed %d", seed))
+	}
+	if len(details) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(details, ", ") + ")"
+}
+
+func part(f Figure[uint64]) string { return phrase.Grouped(f.Value) + " of " + phrase.Grouped(f.Of) }
 
 func nameMembers(nodes []raftdef.NodeID) string {
 	const mostNamed = 3
@@ -86,32 +155,25 @@ func nameMembers(nodes []raftdef.NodeID) string {
 	return failure.List(nodes)
 }
 
-func (w Wait) when() string {
-	switch {
-	case w.Open && w.CutShort:
-		return fmt.Sprintf("%v until the run ended, seed %d", Round(w.Start), w.Seed)
-	case w.Open:
-		return fmt.Sprintf("%v to the end, seed %d", Round(w.Start), w.Seed)
-	}
-	return fmt.Sprintf("from %v, seed %d", Round(w.Start), w.Seed)
-}
+// Moment formats a point in time, so that it cannot be read as a duration.
+func Moment(t time.Duration) string { return "t=" + length(t) }
 
-func (r *Range) count(noun string) string {
-	if r.Min == r.Max {
-		return phrase.Count(r.Max, noun)
-	}
-	return fmt.Sprintf("%d to %s", r.Min, phrase.Count(r.Max, noun))
-}
-
-// Round drops the digits of a time that a reader does not need.
-func Round(d time.Duration) time.Duration {
+// length formats a duration with about three digits, as sweep does, and with seconds instead of minutes.
+func length(d time.Duration) string {
 	switch {
+	case d >= 100*time.Second:
+		return fmt.Sprintf("%ds", d.Round(time.Second)/time.Second)
+	case d >= time.Minute:
+		tenths := d.Round(time.Second/10) / (time.Second / 10)
+		return strings.TrimSuffix(fmt.Sprintf("%d.%d", tenths/10, tenths%10), ".0") + "s"
+	case d >= 10*time.Second:
+		return d.Round(100 * time.Millisecond).String()
 	case d >= time.Second:
-		return d.Round(100 * time.Millisecond)
+		return d.Round(10 * time.Millisecond).String()
 	case d >= time.Millisecond:
-		return d.Round(time.Millisecond)
+		return d.Round(time.Millisecond).String()
 	}
-	return d.Round(time.Microsecond)
+	return d.Round(time.Microsecond).String()
 }
 
 // Remedy names the expectation that makes the outages intended, and that holds in each of so many passing runs.
@@ -127,8 +189,8 @@ func (o *Outage) expectation(passed uint64) string {
 	from := (o.From + unit - 1).Truncate(unit)
 	switch {
 	case o.Runs < passed || from >= o.To: // only liveness also accepts the runs without the outage
-	case o.has(Leader):
-		return fmt.Sprintf("{during: %v..%v, leader: none}", from, o.To)
+	case o.has(Leader): // unlike `leader: none`, this needs no running node
+		return fmt.Sprintf(`{first_leader: ">= %v"}`, o.To)
 	case o.has(Commits):
 		return fmt.Sprintf("{during: %v..%v, commits: 0}", from, o.To)
 	case o.has(Writes):

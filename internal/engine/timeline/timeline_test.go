@@ -219,7 +219,7 @@ func TestSelectors(t *testing.T) {
 		lines, r := faults(t, `
 duration: 2s
 cluster: {nodes: 5}
-timeline: [{at: 1s, pause: `+selector+`}]
+timeline: [{at: 1600ms, pause: `+selector+`}]
 expect: {always: safety}
 `, sim.EventPause)
 		require.Len(t, lines, want, selector)

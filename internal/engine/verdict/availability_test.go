@@ -3,6 +3,7 @@ package verdict_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -12,7 +13,10 @@ import (
 	"raftsim/scenarios"
 )
 
-const twoClients = "clients: {count: 2}\n"
+const (
+	twoClients   = "clients: {count: 2}\n"
+	slowTimeouts = "cluster: {election_timeout: 1s..2s, heartbeat: 100ms}\n"
+)
 
 // accountOf makes three runs of six seconds, which must pass.
 func accountOf(t *testing.T, text string, o scenarios.Options) *triage.Account {
@@ -39,15 +43,20 @@ func TestUnexpectedOutageNamesTheExpectationThatAcceptsIt(t *testing.T) {
 		{twoClients + "timeline: [{at: 3s, apply: 1h}]", "no request was answered from", false},
 		{twoClients + "timeline: [{at: 2s, disk: {sync: 10s}}]", "no entry was committed from", false},
 		{twoClients + "timeline: [{at: 2s, apply: 1h, on: follower}]", "was behind and applied nothing", false},
-		{twoClients + "timeline: [{at: 2s, crash: [n1, n2]}]", "no quorum was running and connected from 2s", false},
+		{twoClients + "timeline: [{at: 2s, crash: [n1, n2]}]", "no quorum was running and connected from t=2s", false},
 		{"timeline: [{at: 1s, crash: all}]", "no quorum", false},
+		{twoClients + "timeline: [{at: 3s, crash: all}]", "no quorum", false},
+		{twoClients + "timeline: [{at: 3s, pause: all}]", "no quorum", false},
+		{twoClients + "timeline: [{during: 3s..6s, crash: all}]", "no quorum", false},
+		{slowTimeouts + twoClients + "timeline: [{at: 4500ms, crash: majority}]", "no quorum", false},
+		{"timeline: [{at: 0s, crash: all}]", "no leader was elected", true},
 	} {
 		a := accountOf(t, c.text, scenarios.Options{})
 		require.Contains(t, a.NotWorking(), c.reason, c.text)
 		require.Equal(t, c.dead, a.Dead(), c.text)
 
 		_, item, _ := strings.Cut(a.Availability.Outage.Remedy(a.Passed), "expect ")
-		require.Equal(t, strings.Contains(c.text, "crash: all"), strings.Contains(item, "liveness"), c.text)
+		require.NotContains(t, item, "liveness", c.text)
 		require.Empty(t, accountOf(t, c.text+"\nexpect: "+item, scenarios.Options{}).NotWorking(), "%s\n%s", c.text, item)
 	}
 }
@@ -79,7 +88,8 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		twoClients + "timeline: [{at: 5s, crash: all}]":                        false,
 		twoClients + "timeline: [{at: 5s, apply: 1h}]":                         false,
 		twoClients + "timeline: [{during: 1s..4s, crash: all}]":                false,
-		twoClients + "timeline: [{during: 1s..6s, crash: all}]":                false,
+		twoClients + "timeline: [{during: 5s..6s, crash: all}]":                false,
+		slowTimeouts + "timeline: [{at: 4600ms, crash: majority}]":             false,
 		twoClients + "timeline: [{at: 1s, apply: 300ms}]":                      false,
 		twoClients + "timeline: [{at: 1s, apply: 300ms, on: follower}]":        false,
 		twoClients + "timeline: [{at: 1s, partition: [[n1], rest]}]":           false,
@@ -91,19 +101,69 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 }
 
 func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
+	const (
+		first = `^first leader by t=[\d.]+m?s, then `
+		led   = "timeline:\n- {at: 0s, timeout: n1}\n"
+	)
 	for _, c := range []struct{ text, want string }{
-		{twoClients, `^commits, writes and reads 100% of the time; longest wait \d+ms [^;]*; 1 leader per run; \d+ of`},
-		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `^commits 100% of the time, writes.* (49|5\d)%; .* to the end`},
-		{twoClients + "timeline: [{at: 1s, partition: [[n1], rest]}]", `; n1 lagged [45].*s to the end`},
-		{"timeline: [{at: 3s, crash: all}]", `^commits and a quorum 50% .* wait 3s .*; n1, n2 and n3 ended out of service`},
-		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `[23]\d leaders per run$`},
-		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `\d+ writes refused$`},
+		{"", first + `always a leader$`},
+		{twoClients, first + `longest without a write \d+ms; slowest request \d+ms \(median up to \d+ms\)$`},
+		{"clients: {count: 1, mix: {get: 100%}}", first + `longest without a read \d+ms; slowest`},
+		{"network: {loss: 100%}", `^no leader in 6s \(seed 1\)$`},
+		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `then longest without a write [23][\d.]*s \(from t=[23].* given up`},
+		{"timeline: [{at: 3s, crash: all}]", first + `no leader for 3s of 6s, and none at the end .*n3 ended out of service`},
+		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `\d\d leaders per run`},
+		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `requests refused in all$`},
+		{twoClients + led + "- {at: 1s, partition: [[n1, c1], rest]}", `; c1 got no answer for [45][\d.]*s \(from t=`},
+		// Each of these outages is shorter than an election timeout.
+		{slowTimeouts + led + "- {repeat: 5, every: 1s, timeline: [{at: 200ms, for: 500ms, pause: all}]}",
+			`then no leader for 2.5s of 6s `},
+		{slowTimeouts + twoClients + led + "- {during: 1s..1800ms, partition: [[n3], rest]}",
+			`; n3 was \d+ of \d+ entries behind at t=1.\d+s, and caught up \(seed \d\)$`},
+		{slowTimeouts + twoClients + led + "- {at: 5200ms, partition: [[n3], rest]}",
+			`\); n3 ended \d+ of \d+ entries behind \(seed \d\)$`},
 	} {
 		require.Regexp(t, c.want, accountOf(t, c.text, scenarios.Options{}).Availability.String(), c.text)
 	}
 	hidden := accountOf(t, twoClients, hiding(scenariotest.Breaking(scenariotest.Broken{})))
-	require.Regexp(t, `^writes and reads 100% of the time`, hidden.Availability.String())
+	require.Regexp(t, `^longest without a write`, hidden.Availability.String())
 	require.NotContains(t, hidden.Availability.String(), "leader")
+}
+
+func TestAvailabilityHasTheFiguresOfSweeps(t *testing.T) {
+	for _, faults := range []string{
+		"{during: 1s..4s, crash: majority}", "{at: 2s, crash: all}", "{at: 5950ms, crash: leader}",
+		"{at: 1s, partition: [[leader, c1], rest]}", "{at: 2s, crash: followers}]\nexpect: [{liveness: core}",
+	} {
+		r := scenariotest.Play(t, "duration: 6s\n"+twoClients+"timeline: ["+faults+"]", scenarios.Options{})
+		f, m := verdict.Availability(&r).Worst, r.Measurements
+		require.NotZero(t, m.Leaderless, faults)
+		require.Equal(t,
+			[]time.Duration{m.FirstLeader, m.Leaderless, m.Downtime, m.LatencyP50, m.LatencyP99, m.LatencyMax},
+			[]time.Duration{
+				f.FirstLeader.Value, f.Leaderless.Value, f.Downtime.Value,
+				f.LatencyP50.Value, f.LatencyP99.Value, f.LatencyMax.Value,
+			}, faults)
+		require.Equal(t, m.Abandoned, f.Abandoned.Value, faults)
+		require.Equal(t, m.NoLeader, f.Leaderless.Open, faults)
+		require.Equal(t, strings.Contains(faults, "5950ms"), f.Leaderless.Of > 6*time.Second, faults)
+	}
+}
+
+func TestLagNamesAMemberThatItLeavesOut(t *testing.T) {
+	for _, c := range []struct{ fault, on, want string }{
+		{"{at: 2s, crash: n3}", ", on: n3", "lag leaves out n3 while it is down"},
+		{"{during: 2s..2100ms, crash: n3}", "", "lag leaves out n3 while it is down"},
+		{"{at: 2s, pause: n3}", ", on: n3", "lag leaves out n3, which is paused"},
+		{"{at: 2s, crash: n3}", ", on: n2", ""},
+		{"{at: 5s, crash: n3}", ", on: n3", ""},
+	} {
+		r := scenariotest.Play(t, "duration: 6s\n"+twoClients+"timeline: ["+c.fault+"]\n"+
+			"expect: {during: 1s..4s, lag: '< 1000'"+c.on+"}", scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		_, warning, _ := strings.Cut(strings.Join(r.Warnings, "\n"), ": ")
+		require.Equal(t, c.want, warning, c)
+	}
 }
 
 func TestMeasuringAvailabilityChangesNoRun(t *testing.T) {
@@ -138,11 +198,14 @@ func TestOnlyALongExpectedOutageAcceptsADeadCluster(t *testing.T) {
 	}
 }
 
-func TestScriptThatOnlyWatchesAcceptsNoDeadCluster(t *testing.T) {
-	dead := func(script func(*verdict.Run)) bool {
-		return accountOf(t, "network: {loss: 100%}", scenarios.Options{Script: script}).Dead()
+func TestScriptMayAssertThatNoNodeLeads(t *testing.T) {
+	for _, script := range []func(*verdict.Run){
+		func(r *verdict.Run) { r.OnEvent(func() {}) },
+		func(r *verdict.Run) { r.OnEnd(func() {}) },
+		func(r *verdict.Run) { r.At(0, func() {}) },
+	} {
+		a := accountOf(t, "network: {loss: 100%}", scenarios.Options{Script: script})
+		require.False(t, a.Dead())
+		require.NotEmpty(t, a.NotWorking(), "the result is still incomplete")
 	}
-	require.True(t, dead(func(r *verdict.Run) { r.OnEvent(func() {}) }))
-	require.False(t, dead(func(r *verdict.Run) { r.OnEnd(func() {}) }))
-	require.False(t, dead(func(r *verdict.Run) { r.At(0, func() {}) }))
 }

@@ -132,7 +132,8 @@ func TestClusterThatNeverWorksIsAGapUnlessExpected(t *testing.T) {
 		fixed + "expect: {during: 0s..2s, leader: none}": false,
 		fixed + "timeline: [{at: 0s, timeout: n1}]":      false,
 		"timeline: [{at: 0s, crash: all}]" + askProgress: true,
-		crash: false,
+		crash: true,
+		"timeline: [{at: 1600ms, crash: [n1, n2]}]": false,
 	} {
 		r := scenariotest.Play(t, "duration: 2s\n"+text, scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())

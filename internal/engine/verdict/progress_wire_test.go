@@ -1,6 +1,7 @@
 package verdict_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -141,6 +142,28 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 }
 
 // A transport may pair some replies and not others, which then do not show how far a follower has come.
+func TestNodesThatNeverConnectHaveNoLeader(t *testing.T) {
+	silent := func() scenarios.Options {
+		o := onTheWire(func(*raftdef.Message) bool { return false })
+		boot := o.Subject.Boot
+		o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
+			options.Timeouts.ElectionMin, options.Timeouts.ElectionMax = time.Hour, 2*time.Hour
+			return boot(id, env, options)
+		}
+		return o
+	}
+	for text, incomplete := range map[string]bool{
+		"":                                true,
+		`expect: {first_leader: ">= 3s"}`: false,
+		"cluster: {nodes: 1}":             false, // it could lead without any message
+	} {
+		r := scenariotest.Play(t, "duration: 3s\n"+text, silent())
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		notes := strings.Join(r.NotExercised, "\n")
+		require.Equal(t, incomplete, strings.Contains(notes, "a working cluster: no leader was elected"), notes)
+	}
+}
+
 func TestRejectedHeartbeatsAloneAreNoStall(t *testing.T) {
 	play := func(rejects func(*raftdef.AppendEntries) bool) scenarios.Result {
 		options := onTheWire(func(m *raftdef.Message) bool {
