@@ -39,7 +39,7 @@ func (s *shrinker) certify() (*Minimum, error) {
 		s.causes = nil
 	}
 	if !s.spent() {
-		m.Neighbour = s.neighbour(seeds)
+		m.Neighbour, m.dropsEntry = s.neighbour(seeds)
 	}
 	m.Runs, m.Result = s.runs, s.result
 	verdict.Relocate(&m.Result, func(string, int) (string, int) { return "", 0 }) // the candidate is in no file
@@ -110,8 +110,8 @@ func ranges(seeds []uint64) script.Seeds {
 	return all
 }
 
-// neighbour looks for the least change of a time that makes the failure go away, or else for an entry without which it does.
-func (s *shrinker) neighbour(seeds []uint64) string {
+// neighbour describes the least change of a time that makes the run pass, or else an entry without which it does.
+func (s *shrinker) neighbour(seeds []uint64) (sentence string, dropsEntry bool) {
 	entries := s.now.Scenario.Timeline
 	shifts := []time.Duration{
 		time.Millisecond, 2 * time.Millisecond, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond,
@@ -136,7 +136,8 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 				now := *e
 				sortTimeline(c.Timeline)
 				if s.allPass(c, seeds) {
-					return fmt.Sprintf("It passes with %q instead of %q.", script.FormatEntry(&now), script.FormatEntry(&entries[i]))
+					was := script.FormatEntry(&entries[i])
+					return fmt.Sprintf("It passes with %q instead of %q.", script.FormatEntry(&now), was), false
 				}
 			}
 		}
@@ -145,10 +146,10 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 		c := s.changed()
 		c.Timeline = slices.Delete(c.Timeline, i, i+1)
 		if s.allPass(c, seeds) {
-			return fmt.Sprintf("It passes without %q.", script.FormatEntry(&entries[i]))
+			return fmt.Sprintf("It passes without %q.", script.FormatEntry(&entries[i])), true
 		}
 	}
-	return ""
+	return "", false
 }
 
 // allPass says whether a changed scenario shows nothing wrong, with each of the seeds.
@@ -223,7 +224,7 @@ func (m *Minimum) head() string {
 	case m.Sound:
 		sentences = append(sentences, sound+".")
 	}
-	if m.Neighbour != "" {
+	if m.Neighbour != "" && (!m.Minimal || !m.dropsEntry) {
 		sentences = append(sentences, m.Neighbour)
 	}
 	var b strings.Builder

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -14,4 +16,21 @@ func TestHeaderClaimsNoPassOfACheckThatNeedsPrograms(t *testing.T) {
 		m := Minimum{Scenario: &script.Scenario{Subject: "db"}, Result: scenarios.Result{Property: property}, Sound: true}
 		require.NotContains(t, m.head(), "passes it")
 	}
+}
+
+func TestLaterFailureIsExpectedByItsCode(t *testing.T) {
+	r := scenarios.Result{Property: "promises", Code: "election-late", ID: "promises/election-late"}
+	require.Empty(t, expectationOf(&r).Code)
+	earlier := []verdict.Failure{{Property: "promises", Code: "election-early"}}
+	r.Others = earlier
+	require.Equal(t, "election-late", expectationOf(&r).Code)
+	r.Others, r.Deviations = nil, earlier
+	require.Equal(t, "election-late", expectationOf(&r).Code)
+}
+
+func TestHeaderClaimsNoGeneralCause(t *testing.T) {
+	require.Empty(t, (&guard{cause: narrative.SlowLeader}).describe())
+	require.Empty(t, (&guard{cause: narrative.Unexplained}).describe())
+	require.Equal(t, []string{"Cause, as in the original run: a split vote."},
+		(&guard{cause: narrative.SplitVote}).describe())
 }

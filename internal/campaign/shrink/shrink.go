@@ -81,6 +81,8 @@ type Minimum struct {
 	mutant string
 	// scene says that without some entry every core fails.
 	scene bool
+	// dropsEntry is set if Neighbour removes an entry, which tells no more than Minimal does.
+	dropsEntry bool
 	// cause holds the header's sentences about the cause that was preserved.
 	cause []string
 	// entries is how many the timeline has.
@@ -126,7 +128,10 @@ func shrinkWith(f scenarios.File, seed uint64, o Options, known *memo) (*Minimum
 		return nil, err
 	}
 	m.Sound = s.o.Sound != nil
-	m.cause = append(s.guard.describe(), describeCauses(s.causes)...)
+	m.cause = s.guard.describe()
+	if !m.Minimal || slices.Contains(s.causes, networkKind) { // otherwise the header says that each entry is necessary
+		m.cause = append(m.cause, describeCauses(s.causes)...)
+	}
 	m.from, m.seed, m.mutant = f.Path, seed, o.Mutant
 	return m, m.write(s.now)
 }
@@ -224,11 +229,12 @@ func (s *shrinker) begin(f scenarios.File) error {
 		"look for nondeterminism with raftsim run --check-determinism", s.want.property)
 }
 
-// expectationOf returns the expectation of a result's failure. It names the code if the run has other failures or would
-// continue after this one, because only that form lets a run continue until the failure and end there.
+// expectationOf returns the expectation of a result's failure. It names the code if the run has other failures, which
+// include wrong timers, or would continue after this one. Only that form lets a run reach the failure and end there.
 func expectationOf(res *scenarios.Result) script.Violates {
 	v := script.Violates{Property: res.Property}
-	if res.Code != "" && (res.Selector != "" || res.Finding != nil && res.Finding.Origin == failure.FromReport) {
+	continues := res.Finding != nil && res.Finding.Origin == failure.FromReport
+	if res.Code != "" && (res.Selector != "" || len(res.Others)+len(res.Deviations) > 0 || continues) {
 		v.Code = strings.TrimPrefix(res.ID, res.Property+"/")
 	}
 	return v
