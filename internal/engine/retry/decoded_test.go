@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -111,6 +112,8 @@ func TestLoopsInDecodedMessages(t *testing.T) {
 			c.vary(&r)
 			if f := d.Sent(env, &r.request); f != nil {
 				found = f.Text
+				stuck := "Replication from n1 to n2 stopped making progress"
+				require.Equal(t, r.request.Kind.FromLeader(), failure.MessageStorm.Headline(*f) == stuck, name)
 			}
 			env.now += atOnce / 2
 			if !r.lost {

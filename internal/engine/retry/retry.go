@@ -160,7 +160,7 @@ func (s *Series) Loop(env Env, replyCost uint64) *failure.Fields {
 		ReasonWas: fmt.Sprintf("; %v keeps retrying, and %s", q.From, s.outcome()),
 	}
 	if q.Kind.FromLeader() {
-		f.Leader = q.From
+		f.Leader, f.Stall = q.From, failure.StallBehind
 	}
 	for _, code := range s.formerCodes(replyCost == programCost) {
 		if k := failure.Lookup(failure.MessageStorm.Check, code); k != nil {

@@ -154,7 +154,10 @@ func goalOf(q query, v *Violation) verdict.Goal {
 	case class == failure.StallNodeDown, class == failure.StallUnstable && v.Fields.Node != raftdef.None:
 		behind = v.Fields.Node
 	case v.storms():
-		kind, behind = verdict.Calm, furthestBehind(q, v.at)
+		lagging := furthestBehind(q, v.at)
+		if kind = verdict.Calm; behind == raftdef.None || lagging == raftdef.None { // a loop may repeat accepted entries
+			behind = lagging
+		}
 	case v.Property == script.MembersAgree && leader != raftdef.None, v.Code == "joint-configuration":
 		kind = verdict.Reconfigure
 	case class == failure.StallUncommitted:
