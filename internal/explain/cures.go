@@ -5,7 +5,6 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/narrative"
-	"raftsim/internal/explain/recording"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
@@ -36,10 +35,21 @@ type experiments struct {
 	control trial
 	// trials is empty unless the control has stayed stuck.
 	trials []trial
-	// queue is set if messages have waited long for bandwidth. unlimited is the whole run without that limit, or nil.
-	queue     recording.Queue
-	unlimited *verdict.Comparison
 }
+
+// Needs is the result of repeating a run without some of its scenario's lines and settings.
+type Needs struct {
+	// Text is a clause that names those that the failure needs, or "".
+	Text string
+	// Entries lists the timeline entries that are each necessary.
+	Entries []script.Entry
+	// Avoidable is set if the scenario is the user's, and the run passes without something that Text names. A correct
+	// Raft passes the other scenarios as they are.
+	Avoidable bool
+}
+
+// SetNeeds makes a replay's explanations show what its failure needs.
+func SetNeeds(p *Replay, n Needs) { p.needs = n }
 
 // helped reports whether a cure has ended the stall.
 func (x *experiments) helped(c verdict.Cure) bool {
@@ -53,17 +63,29 @@ func (p *Replay) addExperiments(x *Explanation, describe func(*experiments) narr
 	}
 	if p.tried == nil {
 		p.tried = &experiments{onset: narrative.OnsetOf(&x.Diagnosis)}
-		if o := p.tried.onset; o != nil && o.Goal.Kind != verdict.NoGoal && !narrative.BlamesScenario(&x.Diagnosis) {
+		if o := p.tried.onset; o != nil && o.Goal.Kind != verdict.NoGoal {
 			p.tryCures(p.tried)
 		}
-		p.tryBandwidth(p.tried)
 	}
 	narrative.SetExperiments(&x.Context, describe(p.tried))
-	if cause := p.tried.bandwidthCause(); cause != "" {
-		d := &x.Diagnosis
-		d.Name, d.Text, d.Rule, d.Statements = "bandwidth", cause, "", nil
-		x.Summary, x.Rule = withServices(d.Headline+"; "+cause, p.result.Services), ""
+	if p.scenarioIsCause() {
+		narrative.BlameScenario(&x.Diagnosis)
 	}
+	if p.tried.helped(verdict.MoreBandwidth) { // a correct Raft stalls too
+		x.Rule, x.Diagnosis.Rule, x.Diagnosis.Statements = "", "", nil
+	}
+}
+
+// scenarioIsCause reports whether the failure goes away with one of the scenario's lines or settings. Most bugs need a
+// fault too, so that does not count if the cluster stays stuck while no fault affects it. The progress check has
+// established that itself.
+func (p *Replay) scenarioIsCause() bool {
+	x := p.tried
+	if x.helped(verdict.MoreBandwidth) {
+		return true
+	}
+	stuck := p.result.Property == script.Progress || x.onset != nil && !x.onset.Impeded && !x.control.Recovered
+	return p.needs.Avoidable && !stuck
 }
 
 func (p *Replay) try(x verdict.Experiment) trial { return trial{x, verdict.Try(p.run, p.o, x)} }
@@ -95,25 +117,4 @@ func (p *Replay) tryCures(x *experiments) {
 	try(stuck() && led && o.Leader != o.Node, verdict.Restart, o.Leader)
 	try(stuck() && len(o.Nodes) > 1, verdict.Restart, o.Nodes...)
 	try(stuck() && !o.Impeded && len(o.Absent) > 0, verdict.Restart, o.Absent...)
-}
-
-// timed lists the checks that a slow link can make a correct Raft fail.
-var timed = []string{
-	script.Progress, script.ReplicasAgree, script.LeaderPresent, script.CountsHold, script.TimingHolds,
-	script.MembersAgree,
-}
-
-// tryBandwidth repeats the whole run without its limits, if they have delayed messages and no cure was tried. Any
-// change gives another run, so a pass would show nothing without that delay.
-func (p *Replay) tryBandwidth(x *experiments) {
-	queue, property := recording.LongestQueue(p.recording()), p.result.Finding.Property
-	differs := property == script.ReplicasAgree && x.onset == nil
-	if queue.Wait == 0 || queue.Wait <= p.recording().Scenario.Cluster.ElectionTimeout.Min/2 ||
-		!slices.Contains(timed, property) || differs {
-		return
-	}
-	x.queue = queue
-	if len(x.trials) == 0 {
-		x.unlimited = new(verdict.WithoutBandwidthLimits(p.result, p.scenario, p.o))
-	}
 }

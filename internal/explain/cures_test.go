@@ -91,21 +91,19 @@ func TestElectionRuleNeedsAnOverdueTimer(t *testing.T) {
 	require.Empty(t, x.Rule)
 }
 
-func TestBandwidthIsNamedOnlyIfItMatters(t *testing.T) {
+func TestBandwidthIsBlamedOnlyIfItMatters(t *testing.T) {
 	large := strings.Replace(laggingFollower, "rate: 20/s", "rate: 20/s, value_size: 4KiB", 1)
 	f := scenariotest.Parse(t, large+"  - {at: 1500ms, network: {bandwidth: 1KiB/s, from: [n1, n2], to: n3}}\n"+
 		"expect: {replicas: identical}")
-	require.Contains(t, f.Explain(1, scenarios.Options{}).Summary, "bandwidth")
+	x := f.Explain(1, scenarios.Options{})
+	require.Contains(t, x.Text(), "unlimited bandwidth: n3 catches up")
+	require.Contains(t, x.Summary, "expected identical replicas")
+	require.Empty(t, x.Rule)
+	require.True(t, narrative.BlamesScenario(&x.Diagnosis))
 
-	x := f.Explain(1, deafWhile(func(*scenariotest.Broken, *raftdef.Message) bool { return true }))
+	x = f.Explain(1, deafWhile(func(*scenariotest.Broken, *raftdef.Message) bool { return true }))
 	require.Contains(t, x.Text(), "unlimited bandwidth: n3 does not catch up")
-	require.NotContains(t, x.Summary, "bandwidth")
-
-	const thin = "duration: 4s\nnetwork: {bandwidth: 8KiB/s}\nclients: {count: 1, value_size: 4KiB}\n"
-	x = scenariotest.Parse(t, thin+`expect: {terms: "< 3"}`).Explain(1, scenarios.Options{})
-	require.Regexp(t, "queued for .* 8192 bytes per second, and the run passes", x.Summary)
-	x = scenariotest.Parse(t, thin+`expect: {terms: "< 1"}`).Explain(1, scenarios.Options{})
-	require.NotContains(t, x.Summary, "bandwidth")
+	require.False(t, narrative.BlamesScenario(&x.Diagnosis))
 }
 
 // A long storm does not fit into a recording, which must then keep its start.

@@ -33,16 +33,6 @@ func (x *experiments) section() narrative.Section {
 	for _, t := range x.trials {
 		s.Lines = append(s.Lines, t.String())
 	}
-	if c := x.unlimited; c != nil {
-		result := "the run ends differently, but does not pass"
-		if x.passesUnlimited() {
-			result = "the run passes"
-		} else if c.Same != nil {
-			result = "the run fails too"
-		}
-		s.Title = "experiments"
-		s.Lines = []string{"unlimited bandwidth from the start: " + result}
-	}
 	return s
 }
 
@@ -55,25 +45,6 @@ func (x *experiments) differences() narrative.Section {
 		}
 	}
 	return s
-}
-
-func (x *experiments) passesUnlimited() bool {
-	return x.unlimited != nil && x.unlimited.Vanished() && x.unlimited.Other == nil
-}
-
-// bandwidthCause returns a clause about the bandwidth if an experiment has shown that it matters, or else "".
-func (x *experiments) bandwidthCause() string {
-	q, result := x.queue, "the cluster recovers"
-	if x.passesUnlimited() {
-		result = "the run passes"
-	} else if !x.helped(verdict.MoreBandwidth) {
-		return ""
-	}
-	if q.Wait == 0 { // the messages that are still queued have not been measured
-		return "the cluster recovers if the links' bandwidth is unlimited"
-	}
-	return fmt.Sprintf("a message from %v to %v at %s queued for %s behind a bandwidth of %d bytes per second, and %s "+
-		"without that limit", q.From, q.To, words.Duration(q.At), words.Duration(q.Wait), q.Bandwidth, result)
 }
 
 func (t trial) change() string {

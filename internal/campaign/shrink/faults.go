@@ -10,7 +10,8 @@ import (
 )
 
 // A kind of fault is named by the verb of its action. The scenario's own lossy network counts as networkKind.
-const networkKind = "network"
+// Only [FindNeeds] removes the setting syncKind.
+const networkKind, syncKind = "network", "disk_sync"
 
 // causeSeeds is the most seeds that are tried to see whether a failure can do without a kind of fault.
 const causeSeeds = 30
@@ -43,6 +44,9 @@ func dropKinds(sc *script.Scenario, kinds ...string) *script.Scenario {
 	})
 	if slices.Contains(kinds, networkKind) {
 		c.Network = script.Network{Latency: c.Network.Latency}
+	}
+	if slices.Contains(kinds, syncKind) {
+		c.Cluster.DiskSync = script.DurationRange{}
 	}
 	return c
 }

@@ -19,7 +19,7 @@ func TestNeedsNamesFaultsByTheirLines(t *testing.T) {
 		{"crash: [n1, n2]", "crash: [n2, n3]", leader, "`crash` in line 5 or in line 6"},
 		{"crash: [n1, n2]", "pause: [n2, n3]", leader, "`crash` in line 5, or `pause` in line 6"},
 		{"crash: all", "clock: {drift: 1%}", "[{during: 2s..3s, leader: none}, " + leader + "]", "`crash` in line 5"},
-		{"crash: n1", "pause: n2", `{terms: "> 999"}`, "no fault (this seed also misses the expectation without them)"},
+		{"crash: n1", "pause: n2", `{terms: "> 999"}`, "no fault (this seed also fails without them)"},
 		{"crash: n1", "clock: {drift: 1%}", leader, ""},
 	} {
 		const format = "name: x\nduration: 3s\ncluster: {nodes: 3}\ntimeline:\n- {at: 1s, %s}\n- {at: 1s, %s}\nexpect: %s"

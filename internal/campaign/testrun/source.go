@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/internal/campaign/rebuild"
+	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/narrative"
@@ -55,6 +56,7 @@ func logSourceLines(t *testing.T, f scenarios.File, failed *scenarios.Result, o 
 	if !rebuild.Worthwhile(failed) && !target.Edited(ctx) {
 		return
 	}
+	explain.SetNeeds(again.Replay, shrink.FindNeeds(f, failed, o))
 	x := explain.Account(again.Replay)
 	if narrative.BlamesScenario(&x.Diagnosis) {
 		return

@@ -14,7 +14,7 @@ import (
 
 // explain prints the finding of a run and the events that led to it, and returns them. The finding comes first,
 // because the comparisons that refine it repeat the run.
-func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result, needs string) *scenarios.Explanation {
+func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios.Explanation {
 	done := s.Busy("explaining the failure") // this repeats the run
 	x := again.Draft()
 	done()
@@ -31,7 +31,6 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result, ne
 	brief.Lines = report.MergeRepeats(x.Lines, r.Event)
 	s.Printf("%s\n", strings.TrimPrefix(brief.Text(), x.Summary))
 	x = refine(s, again, &x)
-	narrative.SetNeeds(&x.Context, needs)
 	printSections(s, x.Sections())
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 		phrase.Count(x.LeftOut, "other event"))

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/render"
@@ -121,8 +120,8 @@ func (f *replayFlags) printJSON(
 ) error {
 	var x *scenarios.Explanation
 	if r.Verdict != scenarios.Error && again.Violated() {
+		addNeeds(s, again, file, r, f.options)
 		x = new(again.Explain())
-		narrative.SetNeeds(&x.Context, shrink.Needs(file, r, f.options))
 		d.Explanation = newExplanationRecord(x)
 	}
 	if r.Verdict != scenarios.Error {

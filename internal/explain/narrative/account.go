@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
 	"raftsim/raft/raftdef"
 )
@@ -26,20 +27,28 @@ func Account(r *recording.Run, v Violation) Explanation {
 // Cited returns the IDs of the steps of the full explanation.
 func Cited(c *Context) []uint64 { return c.cited }
 
-// SetNeeds adds a clause about the faults that a missed expectation needs, unless it is "".
+// SetNeeds sets the clause about the faults that a failure needs. "" removes it.
 func SetNeeds(c *Context, clause string) {
+	c.needs = nil
 	if clause != "" {
 		c.needs = []string{clause}
 	}
 }
 
-// BlamesScenario reports whether the cause of a failure lies in the scenario, so that no code can be at fault.
-func BlamesScenario(d *Diagnosis) bool {
-	return slices.Contains([]Cause{NoMajority, LateMajority, otherRequest}, d.Class) ||
-		slices.Contains([]string{"bandwidth", "clock-drift", "slow-syncs"}, d.Name)
-}
+// SetNeeded makes an explanation show the latest round of some timeline entries, however long the timeline is.
+func SetNeeded(v *Violation, entries []script.Entry) { v.needed = entries }
+
+// BlameScenario records that an experiment has found the cause of a failure in the scenario.
+func BlameScenario(d *Diagnosis) { d.byScenario = true }
+
+// BlamesScenario reports whether the cause of a failure lies in the scenario, so that its source lines would mislead.
+func BlamesScenario(d *Diagnosis) bool { return d.byScenario }
+
+// Lasting reports whether a check covers a period of time, rather than one event.
+func Lasting(property string) bool { return slices.Contains(lasting, property) }
 
 // shorten returns the steps of the account. It keeps every deciding event, and then the latest of each lower rank.
+// The limits do not apply to the timeline's actions or to the main faults, since the failure may need any of them.
 func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 	const deciding, evidence, turningPoint, other = 0, 1, 2, 3
 	ranks := map[int]int{}
@@ -73,6 +82,13 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 		n++
 	}
 	places = places[:n]
+	for _, a := range f.actionsUpTo(v.at) {
+		for _, i := range append(outcome(f.query, a.From), a.From) {
+			if _, ranked := ranks[i]; ranked && (a.Entry != nil || faults[a.From]) {
+				places = lists.AppendNew(places, i)
+			}
+		}
+	}
 	for _, i := range places {
 		if end, ended := ends[i]; ended && !slices.Contains(places, end) {
 			f.note(i, "until "+f.timeOf(end))
@@ -82,7 +98,7 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 		}
 	}
 	for _, a := range f.actionsUpTo(v.at) { // a fault must not seem to last
-		if _, noted := ends[a.From]; !noted && a.To >= 0 && slices.Contains(places[:n], a.From) {
+		if _, noted := ends[a.From]; !noted && a.To >= 0 && slices.Contains(places, a.From) {
 			end := outcome(f.query, a.To)[0]
 			if _, ranked := ranks[end]; ranked {
 				places = lists.AppendNew(places, end)
@@ -153,14 +169,15 @@ func (q query) changesAny(i int, how func(was, is state) bool) bool {
 	return slices.ContainsFunc(q.Nodes, func(t recording.Track) bool { return how(t.At(i-1), t.At(i)) })
 }
 
-// mainFaults returns the starts of the last faults. It adds the timeline's actions that have not ended, or all of
-// them for a check of a period.
+// mainFaults returns the starts of the last faults, and of the actions that have not ended. For a check of a period, it
+// adds all of the timeline's.
 func (q query) mainFaults(v *Violation) map[int]bool {
 	const latest = 2
 	starts := map[int]bool{}
 	for _, a := range slices.Backward(q.actionsUpTo(v.at)) {
 		recent := len(starts) < latest && (a.Fault == nil || !a.Fault.Steers())
-		if recent || a.Entry != nil && (slices.Contains(lasting, v.Property) || a.To < 0 || a.To > v.at) {
+		open := (a.To < 0 || a.To > v.at) && (a.Entry != nil || a.Fault.Lasts() && !a.Fault.Steers())
+		if recent || open || a.Entry != nil && Lasting(v.Property) {
 			starts[a.From] = true
 		}
 	}

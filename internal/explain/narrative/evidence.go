@@ -378,7 +378,7 @@ func clockBeyondBound(f *finder, v *Violation) Diagnosis {
 			f.add(a.From, itself)
 			f.claim(fromVerdict{})
 			d := because("outside the fault model, the clock of %s had %s", words.List(a.Nodes), drift)
-			d.Rule = failure.RuleLease
+			d.Rule, d.byScenario = failure.RuleLease, true
 			return d
 		}
 	}

@@ -28,7 +28,7 @@ const (
 
 // addActions makes steps of the actions before an event that are most likely to matter. An action that is a step for
 // any reason has its end shown too, so that it does not appear to be still in force.
-func addActions(f *finder, end int) {
+func addActions(f *finder, end int, needed []script.Entry) {
 	addDiskFaults(f)
 	actions, scripted, later := f.actionsUpTo(end), 0, 0
 	for _, a := range actions {
@@ -38,6 +38,11 @@ func addActions(f *finder, end int) {
 	}
 	for _, a := range slices.Backward(actions) {
 		ended, relevant := a.To >= 0 && a.To <= end, scripted <= fewActions
+		if e := a.Entry; e != nil {
+			rest := slices.DeleteFunc(slices.Clone(needed), func(n script.Entry) bool { return sameLine(&n, e) })
+			relevant = relevant || len(rest) < len(needed) || e.Trigger.Kind == script.During && !ended
+			needed = rest
+		}
 		if t := a.Fault; t != nil && t.Origin.Test() {
 			if t.Steers() {
 				continue // the lanes show it
@@ -59,6 +64,12 @@ func addActions(f *finder, end int) {
 			f.add(i, fault)
 		}
 	}
+}
+
+// sameLine reports whether two entries are equal, or rounds of one line. Generated entries have no position.
+func sameLine(a, b *script.Entry) bool {
+	return a.Action.Verb() == b.Action.Verb() && a.Position == b.Position &&
+		(a.Position.Line > 0 || a.Trigger.From == b.Trigger.From)
 }
 
 // outcome returns the events that best show a scenario event: the boots or forced timeouts that are its only effect,

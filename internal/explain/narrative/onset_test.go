@@ -85,7 +85,7 @@ func TestArrivalOfTheCitedSnapshotIsAStep(t *testing.T) {
 		e := &f.Events[i]
 		e.Kind, e.RPC, e.Node = recording.Snapshot, raftdef.MsgInstallSnapshot, raftdef.NodeID(i)
 	}
-	addSnapshots(f, &Violation{kind: failure.SnapshotOutdated, Fields: failure.Fields{Node: 2}, at: 5})
+	addSnapshots(f, &Violation{kind: failure.SnapshotOutdated, Fields: failure.Fields{Node: 2}, at: 5}, nil)
 	require.Equal(t, map[int]weight{2: itself}, f.steps)
 }
 
