@@ -75,13 +75,15 @@ expect: {during: 2500ms..3s, lag: "< 10"}`), 1, scenarios.Options{})
 }
 
 func TestAccountShowsANeededFaultOfALongTimeline(t *testing.T) {
-	text := ledByN1 + "- {at: 100ms, timeouts: {election: 5s..6s}, on: [n2, n3]}\n"
+	text := ledByN1 + "- {at: 300ms, transfer: n2}\n"
 	for i := range 12 {
 		text += fmt.Sprintf("- {at: %dms, snapshot: n1}\n", 500+10*i)
 	}
-	text += "- {at: 1s, crash: n1}\ncluster: {nodes: 3}\nexpect: {by: 3s, leader: elected}"
-	x := accountOf(t, parse(t, text), 1, scenarios.Options{})
-	require.Regexp(t, "(?s)sets the election timeout.*n1 crashes", x.Text())
+	text += "- {at: 1s, crash: n2}\ncluster: {nodes: 3}\nexpect: {during: 1s..3s, elections: 0}"
+	f, transfer := parse(t, text), "asked to transfer leadership to n2"
+	require.Regexp(t, "(?s)"+transfer+".*n2 crashes", accountOf(t, f, 1, scenarios.Options{}).Text())
+	untested := f.Explain(1, scenarios.Options{})
+	require.NotContains(t, fmt.Sprint(untested.Lines), transfer, "only the removal shows that it matters")
 }
 
 func TestAccountOfAStaleReadShowsItsPartition(t *testing.T) {
