@@ -9,8 +9,10 @@ import (
 const (
 	// falseAlarms is the accepted share of the sweeps of equivalent combinations that call any metric different.
 	falseAlarms = 0.05
-	// minPairs is the fewest seeds that give an interval. Fewer counts are too often all off by the same amount.
+	// minPairs is the fewest seeds that give a direction. Fewer counts are too often all off by the same amount.
 	minPairs = 10
+	// manyPairs is the number of varying pairs that gives an interval however many other pairs agree.
+	manyPairs = 100
 )
 
 // Direction is the conclusion from a [Difference].
@@ -20,7 +22,7 @@ type Direction string
 const (
 	Lower  Direction = "lower"
 	Higher Direction = "higher"
-	// Unclear means that the interval includes 0.
+	// Unclear means that the mean is within the margin of 0.
 	Unclear Direction = "unclear"
 	// Unknown means that the seeds are too few, or that lower bounds could change the conclusion.
 	Unknown Direction = "unknown"
@@ -28,15 +30,22 @@ const (
 
 // Difference is the mean by which a metric exceeds that of the first combination with the same seed.
 type Difference struct {
-	Pairs int
+	// Differing counts the pairs whose difference is not 0, and alike those with the most common difference.
+	Pairs, Differing, alike int
 	// Base is the first combination's mean over those seeds.
 	Base, Mean float64
-	// Margin is half the width of the confidence interval. It requires [minPairs].
+	// Margin is half the width of the confidence interval. It may be reported only if hasInterval.
 	Margin    float64
 	Direction Direction
 }
 
-func (d *Difference) hasInterval() bool { return d != nil && d.Pairs >= minPairs }
+func (d *Difference) hasDirection() bool { return d != nil && d.Pairs >= minPairs }
+
+// hasInterval reports whether enough pairs vary for a t interval. If most have the same difference, the mean depends on
+// rare runs, and a sample that lacks the largest of those has a narrow interval around the wrong value.
+func (d *Difference) hasInterval() bool {
+	return d != nil && d.Pairs-d.alike >= max(minPairs, min(d.Pairs/2, manyPairs))
+}
 
 // Compare sets the differences of a combination that has run. The intervals of the whole sweep hold together
 // (Bonferroni), because among a dozen separate ones, chance alone would often put one beside 0.
@@ -54,7 +63,7 @@ func (s *Sweep) Compare(c *Combination) {
 	}
 }
 
-// difference pairs the samples by seed. Its t interval misses the true mean with the probability risk.
+// difference pairs the samples by seed. If it has an interval, that misses the true mean with the probability risk.
 func difference(base, other []sample, risk float64) *Difference {
 	bySeed := make(map[uint64]Value, len(base))
 	for _, s := range base {
@@ -63,6 +72,7 @@ func difference(base, other []sample, risk float64) *Difference {
 	d := &Difference{Direction: Unknown}
 	var squares float64
 	var baseOpen, otherOpen bool
+	counts := map[float64]int{}
 	for _, s := range other {
 		b, paired := bySeed[s.seed]
 		if !paired {
@@ -71,6 +81,9 @@ func difference(base, other []sample, risk float64) *Difference {
 		delete(bySeed, s.seed) // a repeated seed is no further evidence
 		baseOpen, otherOpen = baseOpen || b.LowerBound, otherOpen || s.LowerBound
 		d.Pairs++
+		by := rounded(s.Number - b.Number)
+		counts[by]++
+		d.alike = max(d.alike, counts[by])
 		n, step := float64(d.Pairs), s.Number-b.Number-d.Mean // Welford's method
 		d.Base += (b.Number - d.Base) / n
 		d.Mean += step / n
@@ -79,8 +92,8 @@ func difference(base, other []sample, risk float64) *Difference {
 	if d.Pairs == 0 {
 		return nil
 	}
-	d.Mean = rounded(d.Mean)
-	if !d.hasInterval() {
+	d.Mean, d.Differing = rounded(d.Mean), d.Pairs-counts[0]
+	if !d.hasDirection() {
 		return d
 	}
 	n := float64(d.Pairs)
@@ -126,16 +139,19 @@ func studentWithin(degrees int, angle float64) float64 {
 	return 2 / math.Pi * (angle + sin*cos*sum)
 }
 
-// differenceCells formats the difference and its interval.
+// differenceCells formats the difference, and its interval or else the number of pairs that differ.
 func (d *Distribution) differenceCells() []string {
-	cells, diff, signed := []string{unmeasured, unmeasured}, d.Difference, d.Metric.formatSigned
-	if diff != nil {
-		cells[0] = signed(diff.Mean)
+	diff, signed := d.Difference, d.Metric.formatSigned
+	if diff == nil {
+		return []string{unmeasured, unmeasured}
 	}
+	interval := fmt.Sprintf("(%d of %d pairs differ)", diff.Differing, diff.Pairs)
 	if diff.hasInterval() {
-		cells[1] = signed(diff.Mean-diff.Margin) + ".." + signed(diff.Mean+diff.Margin)
+		interval = signed(diff.Mean-diff.Margin) + ".." + signed(diff.Mean+diff.Margin)
+	} else if diff.alike > max(1, diff.Pairs-diff.Differing) { // the most common difference is not 0
+		interval = fmt.Sprintf("(%d of %d pairs differ equally)", diff.alike, diff.Pairs)
 	}
-	return cells
+	return []string{signed(diff.Mean), interval}
 }
 
 // change formats the difference as a share of the first combination's mean, unless that is 0.
@@ -168,7 +184,7 @@ func (s *Sweep) Comparisons() (lines []string) {
 func (c *Combination) conclusions() (lines []string) {
 	names := map[Direction][]string{}
 	for _, d := range c.Distributions {
-		if !d.Difference.hasInterval() {
+		if !d.Difference.hasDirection() {
 			continue
 		}
 		name, direction := d.Metric.Name(), d.Difference.Direction

@@ -2,22 +2,22 @@ package sweep
 
 import "math"
 
-// compared reports whether some combination has an interval for the metric.
+// compared reports whether some combination has enough pairs to compare the metric.
 func (ch chart) compared() bool {
 	for _, d := range ch.measured {
-		if d.Difference.hasInterval() {
+		if d.Difference.hasDirection() {
 			return true
 		}
 	}
 	return false
 }
 
-// differences has a row for each further combination, with its interval on an axis whose middle is 0.
+// differences has a row for each further combination, with its mean and any interval on an axis whose middle is 0.
 func (ch chart) differences() string {
 	const rowHeight, middle = 40.0, chartWidth / 2
 	reach, bottom := 0.0, plotTop
 	for _, d := range ch.measured {
-		if diff := d.Difference; diff.hasInterval() {
+		if diff := d.Difference; diff.hasDirection() {
 			reach, bottom = max(reach, math.Abs(diff.Mean)+diff.Margin), bottom+rowHeight
 		}
 	}
@@ -33,7 +33,7 @@ func (ch chart) differences() string {
 	y := plotTop - 12
 	for i, d := range ch.measured {
 		diff := d.Difference
-		if !diff.hasInterval() {
+		if !diff.hasDirection() {
 			continue
 		}
 		y += rowHeight
@@ -42,9 +42,14 @@ func (ch chart) differences() string {
 			color, fill = colors[0], colors[0]
 		}
 		cells := d.differenceCells()
-		c.text(12, y-12, "", ch.Label(ch.Combinations[i])+": "+cells[0]+", "+string(diff.Direction))
-		c.add(`<path d="M%.1f %.0fv8m0 -4H%.1fm0 -4v8" fill="none" stroke="%s" stroke-width="2"/>`,
-			x.at(diff.Mean-diff.Margin), y-4, x.at(diff.Mean+diff.Margin), color)
+		label := ch.Label(ch.Combinations[i]) + ": " + cells[0] + ", " + string(diff.Direction)
+		if diff.hasInterval() {
+			c.add(`<path d="M%.1f %.0fv8m0 -4H%.1fm0 -4v8" fill="none" stroke="%s" stroke-width="2"/>`,
+				x.at(diff.Mean-diff.Margin), y-4, x.at(diff.Mean+diff.Margin), color)
+		} else {
+			label += ", no interval " + cells[1]
+		}
+		c.text(12, y-12, "", label)
 		c.add(`<circle cx="%.1f" cy="%.0f" r="4" fill="%s" stroke="%s"><title>%s</title></circle>`,
 			x.at(diff.Mean), y, fill, color, cells[1])
 	}
