@@ -81,14 +81,20 @@ func (x *expectations) nextInstant() time.Duration {
 	return now + step
 }
 
-// startRelative schedules the checks of the expectations whose awaits have completed at this instant.
+// startRelative schedules the checks of the expectations whose awaits have completed at this instant. It runs at every
+// instant, so it must not visit the pending rounds unless an await has completed.
 func (x *expectations) startRelative() {
-	if !slices.ContainsFunc(x.awaiting, x.completed) {
+	names := x.r.play.TakeCompleted()
+	if len(names) == 0 || len(x.awaiting) == 0 {
 		return
 	}
+	due := func(e *relative) bool { return slices.Contains(names, e.Await) }
 	now, end := x.r.Now(), x.r.scenario.Duration
 	for _, e := range x.awaiting {
-		if want, last := e.From(now, end); x.completed(e) && last <= end {
+		if !due(e) {
+			continue
+		}
+		if want, last := e.From(now, end); last <= end {
 			e.start, e.absolute = now, want
 			x.started = append(x.started, e)
 			x.current, x.round = e.id, e
@@ -96,7 +102,7 @@ func (x *expectations) startRelative() {
 		}
 	}
 	x.current, x.round = noObligation, nil
-	x.awaiting = slices.DeleteFunc(x.awaiting, x.completed)
+	x.awaiting = slices.DeleteFunc(x.awaiting, due)
 	slices.SortStableFunc(x.timed, func(a, b judgement) int { return cmp.Compare(a.at, b.at) })
 }
 
