@@ -95,6 +95,7 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 	o, before := c.Options, c.Log.Totals().Runs
 	c.running, c.progress.Runs, c.nextFlush = running, before, c.Now().Add(FlushEvery)
 	c.unsaved, c.outcome.Meetings = map[scenarios.Verdict]uint64{}, map[scenarios.Meeting]bool{}
+	c.Log.account.MatchWarnings(c.Known, c.Log.header.Scenario) // those of a resumed file
 	sampler := &triage.Sampler{Options: o.Run, Known: c.Known}
 	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
 		if c.Violated != nil && r.Verdict == scenarios.Violation && file.Draw != nil {

@@ -2,6 +2,7 @@ package triage
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/util/cmdline"
@@ -46,6 +47,28 @@ func (a *Account) AddWarnings(r *scenarios.Result, known *Known, replay func(*sc
 		if w.Runs == 1 {
 			w.Replay = replay(&one)
 		}
+	}
+}
+
+// MatchWarnings matches saved warnings with known, which may be nil or differ from their campaign's file. scenario is
+// the name and hash of the scenario that the campaign has varied, or "".
+func (a *Account) MatchWarnings(known *Known, scenario string) {
+	name, _, _ := strings.Cut(scenario, " ")
+	saved := a.Deviations
+	a.Deviations = nil
+	for _, w := range saved {
+		s := Symptom{Verdict: scenarios.Violation, Detail: w.Detail, Scenario: name}
+		s.Check, s.Code, _ = strings.Cut(w.ID, "/")
+		_, s.Fields = s.Recognize()
+		entry := known.Match(s)
+		// Only the campaign knew the faults and the library bug of each run, so an entry that needs them keeps its match.
+		if entry == nil && known != nil && 0 < w.Entry && w.Entry <= len(known.Entries) {
+			if e := known.Entries[w.Entry-1]; e.Library != "" || e.describes(s) {
+				entry = e
+			}
+		}
+		w.Entry = known.Number(entry)
+		a.addWarning(w)
 	}
 }
 
