@@ -51,6 +51,10 @@ func (t *Trace) readEnding() (end Ending) {
 			end.Check, end.Code, _ = strings.Cut(id, "/")
 			break
 		}
+		// Other lines, such as "variant: ...", look like a violation's. A run that has not failed has only an expected one.
+		if (end.Verdict == judge.Pass || end.Verdict == judge.Stopped) && !strings.HasPrefix(line, "as expected, ") {
+			continue
+		}
 		if m := verdictLine.FindStringSubmatch(line); m != nil && m[2] != "warning" && m[2] != "available" {
 			end.Line, end.Check = m[1], m[2]
 			break

@@ -219,7 +219,11 @@ func (t *Trace) readHead() error {
 }
 
 func (t *Trace) broken() error {
-	if err := t.lines.Err(); err != nil {
+	err := t.lines.Err()
+	if errors.Is(err, bufio.ErrTooLong) {
+		return fmt.Errorf("%s:%d: the line is longer than %d MiB", t.path, t.line, maxTraceLine>>20)
+	}
+	if err != nil {
 		return fmt.Errorf("%s:%d: %w", t.path, t.line, err)
 	}
 	return nil

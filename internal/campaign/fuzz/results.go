@@ -423,7 +423,7 @@ func readLine(in *bufio.Reader) ([]byte, error) {
 	}
 }
 
-var errTooLong = errors.New("line too long")
+var errTooLong = fmt.Errorf("the line is longer than %d MiB", mostLine>>20)
 
 // recorded is what a file holds.
 type recorded struct {

@@ -171,7 +171,8 @@ func readRecords(path string, each func(*record) error) (err error) {
 	defer func() { err = errors.Join(err, file.Close()) }()
 	lines := bufio.NewScanner(text)
 	lines.Buffer(nil, maxRecordLine)
-	for n := 1; lines.Scan(); n++ {
+	n := 1
+	for ; lines.Scan(); n++ {
 		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
 			continue
 		}
@@ -182,6 +183,9 @@ func readRecords(path string, each func(*record) error) (err error) {
 		if err := each(&r); err != nil {
 			return fmt.Errorf("%s:%d: %w", path, n, err)
 		}
+	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return fmt.Errorf("%s:%d: the line is longer than %d MiB", path, n, maxRecordLine>>20)
 	}
 	return lines.Err()
 }

@@ -25,9 +25,6 @@ func Describe(s console.Streams, run *load.Run, r *scenarios.Result, explained b
 		outcome = s.Paint(console.Yellow, "not reproduced")
 	}
 	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, outcome)
-	if r.Variant != "" {
-		s.Printf("variant: %s\n", r.Variant)
-	}
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
 		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
