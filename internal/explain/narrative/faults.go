@@ -20,8 +20,8 @@ import (
 // from campaigning. An explanation therefore accounts for every action before the failure, as a step or in a list.
 
 const (
-	// fewActions is the number of timeline entries up to which each is a step. Shrunk scenarios are usually within it.
-	fewActions = 10
+	// FewActions is the number of timeline entries up to which each is a step. Shrunk scenarios are usually within it.
+	FewActions = 10
 	// lastFaults is the number of a test's latest faults that are steps. The earlier ones belong to other situations.
 	lastFaults = 4
 )
@@ -37,7 +37,7 @@ func addActions(f *finder, end int, needed []script.Entry) {
 		}
 	}
 	for _, a := range slices.Backward(actions) {
-		ended, relevant := a.To >= 0 && a.To <= end, scripted <= fewActions
+		ended, relevant := a.To >= 0 && a.To <= end, scripted <= FewActions
 		if e := a.Entry; e != nil {
 			rest := slices.DeleteFunc(slices.Clone(needed), func(n script.Entry) bool { return sameLine(&n, e) })
 			relevant = relevant || len(rest) < len(needed) || e.Trigger.Kind == script.During && !ended
