@@ -16,7 +16,7 @@ type Figure[T time.Duration | uint64] struct {
 	At time.Duration `json:"at_ns,omitempty"`
 	// Name is the member or the client concerned.
 	Name string `json:"name,omitempty"`
-	// Open is set if the condition had not ended with the run.
+	// Open is set if the condition had not ended with the scenario.
 	Open bool   `json:"open,omitempty"`
 	Seed uint64 `json:"seed"`
 }
@@ -75,7 +75,9 @@ func (f *Figures) merge(other *Figures) {
 func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 	type length = Figure[time.Duration]
 	f, end := &s.Worst, r.sampledAt
-	period := func(p measure.Period) length { return length{Value: p.Length, At: p.Start}.ofSeed(seed) }
+	period := func(p measure.Period, name string) length {
+		return length{Value: p.Length, At: p.Start, Name: name, Open: p.Start+p.Length >= end}.ofSeed(seed)
+	}
 	if s.Leaders != nil {
 		led, ever := r.meter.Led()
 		f.FirstLeader = length{Value: w.From}.ofSeed(seed)
@@ -87,16 +89,15 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 		}
 	}
 	if s.Writes.Time > 0 {
-		f.Downtime = period(w.Downtime)
+		f.Downtime = period(w.Downtime, "")
 	}
 	if s.Reads.Time > 0 {
-		f.Unread = period(w.Unread)
+		f.Unread = period(w.Unread, "")
 	}
-	client := fmt.Sprintf("c%d", w.UnservedClient)
-	f.Unserved = length{Value: w.Unserved.Length, At: w.Unserved.Start, Name: client}.ofSeed(seed)
+	f.Unserved = period(w.Unserved, fmt.Sprintf("c%d", w.UnservedClient))
 	f.LatencyP50 = length{Value: w.Latency(500_000)}.ofSeed(seed)
 	f.LatencyP99 = length{Value: w.Latency(990_000)}.ofSeed(seed)
-	f.LatencyMax = period(w.Slowest)
+	f.LatencyMax = period(w.Slowest, "")
 	f.Abandoned = Figure[uint64]{Value: w.Abandoned, Of: w.Requests}.ofSeed(seed)
 }
 

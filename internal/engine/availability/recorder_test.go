@@ -26,6 +26,7 @@ func request(meter *measure.Recorder, op string, from, to time.Duration, answere
 }
 
 func summarize(r *Recorder, now time.Duration, run Run) *Summary {
+	r.Log(now, false, false, 0)
 	s := r.Summarize(now, run)
 	r.Complete(s, new(r.meter.Run(now)), run.Seed)
 	return s
@@ -50,7 +51,7 @@ func TestUnansweredReadsShowBesideWrites(t *testing.T) {
 		request(meter, "put", at+second/2, at+second, true)
 	}
 	require.Contains(t, summarize(r, 6*second, Run{}).String(),
-		"longest without a write 1s (from t=0s); longest without a read 6s (from t=0s)")
+		"longest without a write 1s (from t=0s); longest without a read 6s (from t=0s to the end or beyond)")
 }
 
 func TestOpenWaitNeedsADemandAndAQuorum(t *testing.T) {
@@ -85,7 +86,7 @@ func TestSummaryOfAnOlderReleaseShowsItsLongestWait(t *testing.T) {
 func TestLengthHasThreeDigits(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		1234 * time.Microsecond: "1ms", 1954 * time.Millisecond: "1.95s", 24940 * time.Millisecond: "24.9s",
-		time.Minute: "60s", 63260 * time.Millisecond: "63.3s", 119 * second: "119s",
+		time.Minute: "60s", 63260 * time.Millisecond: "63s", 119 * second: "119s",
 	} {
 		require.Equal(t, want, length(d))
 	}
@@ -95,7 +96,6 @@ func TestMergeIgnoresTheOrder(t *testing.T) {
 	runs := make([]*Summary, 2)
 	for i, services := range [][]Service{{Leader, Commits, Writes}, {Writes}} {
 		r, _ := newRecorder()
-		r.Log(9*second, false, false, 0)
 		runs[i] = summarize(r, 9*second, Run{Seed: uint64(i), Roles: true, Leaders: uint64(i)})
 		runs[i].Outage = Outage{Runs: 1, Services: services, From: time.Duration(i) * second, To: 9 * second}
 	}

@@ -22,13 +22,15 @@ func (s *Summary) Clauses() []string {
 	// A cluster without any incident takes one line, so its short waits come without their times.
 	brief := len(leaders)+len(losses) == 0 && max(f.Downtime.Value, f.Unread.Value) < time.Second
 	clauses := slices.Concat(leaders, s.requests(brief), losses)
-	switch first := f.FirstLeader; {
-	case first.Open:
+	first := f.FirstLeader
+	if first.Open {
 		return slices.Insert(clauses, 0, "no leader in "+length(first.Value)+s.note(first.Seed))
-	case first.Value > 0 && len(clauses) == 0:
-		return []string{s.firstLeader() + "always a leader"}
-	case first.Value > 0:
-		clauses[0] = s.firstLeader() + clauses[0]
+	}
+	if len(clauses) == 0 {
+		clauses = []string{"always a leader"}
+	}
+	if first.Value > 0 { // this comes first, because the other figures leave out the time before
+		clauses[0] = fmt.Sprintf("first leader %s %s, then %s", s.bound("at", "by"), Moment(first.Value), clauses[0])
 	}
 	return clauses
 }
@@ -44,12 +46,12 @@ func (s *Summary) longestWait() string {
 	return fmt.Sprintf("longest without a %s %s%s", w.Service, length(w.Length), s.note(w.Seed, "from "+Moment(w.Start)))
 }
 
-// firstLeader starts the text, because the other figures leave out the time before.
-func (s *Summary) firstLeader() string {
+// bound chooses the words before a figure without a seed: exact for one run, and an upper bound for several.
+func (s *Summary) bound(one, several string) string {
 	if s.Runs > 1 {
-		return "first leader by " + Moment(s.Worst.FirstLeader.Value) + ", then "
+		return several
 	}
-	return "first leader at " + Moment(s.Worst.FirstLeader.Value) + ", then "
+	return one
 }
 
 func (s *Summary) leaders() (clauses []string) {
@@ -60,14 +62,8 @@ func (s *Summary) leaders() (clauses []string) {
 		}
 		clauses = append(clauses, text+s.note(f.Seed))
 	}
-	switch r := s.Leaders; {
-	case r == nil || r.Max < 2:
-	case r.Min < r.Max:
-		clauses = append(clauses, fmt.Sprintf("%d to %d leaders per run", r.Min, r.Max))
-	case s.Runs > 1:
-		clauses = append(clauses, fmt.Sprintf("%d leaders per run", r.Max))
-	default:
-		clauses = append(clauses, fmt.Sprintf("%d leaders", r.Max))
+	if r := s.Leaders; r != nil && r.Max > 1 {
+		clauses = append(clauses, fmt.Sprintf("%s%d elections", s.bound("", "up to "), r.Max))
 	}
 	return clauses
 }
@@ -77,7 +73,7 @@ func (s *Summary) requests(brief bool) (clauses []string) {
 	without := func(what string, wait Figure[time.Duration]) {
 		text := fmt.Sprintf("longest without a %s %s", what, length(wait.Value))
 		if !brief {
-			text += s.note(wait.Seed, "from "+Moment(wait.At))
+			text += s.when(wait)
 		}
 		clauses = append(clauses, text)
 	}
@@ -88,10 +84,7 @@ func (s *Summary) requests(brief bool) (clauses []string) {
 		without("read", f.Unread)
 	}
 	if f.LatencyMax.Value > 0 {
-		quantiles := "median " + length(f.LatencyP50.Value)
-		if s.Runs > 1 {
-			quantiles = "median up to " + length(f.LatencyP50.Value)
-		}
+		quantiles := "median " + s.bound("", "up to ") + length(f.LatencyP50.Value)
 		if p99 := length(f.LatencyP99.Value); !brief && p99 != length(f.LatencyMax.Value) {
 			quantiles += ", p99 " + p99
 		}
@@ -107,8 +100,7 @@ func (s *Summary) losses() (clauses []string) {
 		clauses = append(clauses, fmt.Sprintf("%s requests given up%s", part(a), s.note(a.Seed)))
 	}
 	if u := f.Unserved; u.Value > 2*max(f.Downtime.Value, f.Unread.Value) && u.Value > f.LatencyMax.Value {
-		clauses = append(clauses, fmt.Sprintf("%s got no answer for %s%s",
-			u.Name, length(u.Value), s.note(u.Seed, "from "+Moment(u.At))))
+		clauses = append(clauses, fmt.Sprintf("client %s got no answer for %s%s", u.Name, length(u.Value), s.when(u)))
 	}
 	if s.Refused > 0 {
 		clauses = append(clauses, part(Figure[uint64]{Value: s.Refused, Of: s.Requests})+" requests refused in all")
@@ -132,6 +124,14 @@ func (s *Summary) members() (clauses []string) {
 		clauses = append(clauses, nameMembers(d.Nodes)+" ended out of service"+s.note(d.Seed))
 	}
 	return clauses
+}
+
+// when places a wait in its run.
+func (s *Summary) when(wait Figure[time.Duration]) string {
+	if wait.Open {
+		return s.note(wait.Seed, "from "+Moment(wait.At)+" to the end or beyond")
+	}
+	return s.note(wait.Seed, "from "+Moment(wait.At))
 }
 
 // note puts details into parentheses, with the seed if the summary has several runs.
@@ -161,11 +161,8 @@ func Moment(t time.Duration) string { return "t=" + length(t) }
 // length formats a duration with about three digits, as sweep does, and with seconds instead of minutes.
 func length(d time.Duration) string {
 	switch {
-	case d >= 100*time.Second:
-		return fmt.Sprintf("%ds", d.Round(time.Second)/time.Second)
 	case d >= time.Minute:
-		tenths := d.Round(time.Second/10) / (time.Second / 10)
-		return strings.TrimSuffix(fmt.Sprintf("%d.%d", tenths/10, tenths%10), ".0") + "s"
+		return fmt.Sprintf("%ds", d.Round(time.Second)/time.Second)
 	case d >= 10*time.Second:
 		return d.Round(100 * time.Millisecond).String()
 	case d >= time.Second:

@@ -112,9 +112,9 @@ func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
 		{"network: {loss: 100%}", `^no leader in 6s \(seed 1\)$`},
 		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `then longest without a write [23][\d.]*s \(from t=[23].* given up`},
 		{"timeline: [{at: 3s, crash: all}]", first + `no leader for 3s of 6s, and none at the end .*n3 ended out of service`},
-		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `\d\d leaders per run`},
+		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `; up to \d\d elections`},
 		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `requests refused in all$`},
-		{twoClients + led + "- {at: 1s, partition: [[n1, c1], rest]}", `; c1 got no answer for [45][\d.]*s \(from t=`},
+		{twoClients + led + "- {at: 1s, partition: [[n1, c1], rest]}", `; client c1 got no answer for [45][\d.]*s \(from t=`},
 		// Each of these outages is shorter than an election timeout.
 		{slowTimeouts + led + "- {repeat: 5, every: 1s, timeline: [{at: 200ms, for: 500ms, pause: all}]}",
 			`then no leader for 2.5s of 6s `},
