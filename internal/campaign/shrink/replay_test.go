@@ -71,7 +71,7 @@ clients: {count: 1, rate: 20/s, keys: 100, value_size: 1KiB, mix: {put: 100%}}
 expect: {during: 2500ms..3s, lag: "< 10"}`), 1, scenarios.Options{})
 	require.Regexp(t, `\.yaml:\d+: expected a lag`, x.Summary)
 	require.Contains(t, x.Text(), "`join` in line 5, and `bandwidth` in the settings under `network`")
-	require.Regexp(t, "n4 receives InstallSnapshot .*; parts of it have arrived since", x.Text())
+	require.Regexp(t, "n4 receives InstallSnapshot .*; its first message arrived at", x.Text())
 }
 
 func TestAccountShowsANeededFaultOfALongTimeline(t *testing.T) {

@@ -63,7 +63,7 @@ func (s *Summary) leaders() (clauses []string) {
 		clauses = append(clauses, text+s.note(f.Seed))
 	}
 	if r := s.Leaders; r != nil && r.Max > 1 {
-		clauses = append(clauses, fmt.Sprintf("%s%d elections", s.bound("", "up to "), r.Max))
+		clauses = append(clauses, fmt.Sprintf("%s%d elections in all", s.bound("", "up to "), r.Max))
 	}
 	return clauses
 }
@@ -83,7 +83,9 @@ func (s *Summary) requests(brief bool) (clauses []string) {
 	if f.Unread.Value > 2*f.Downtime.Value {
 		without("read", f.Unread)
 	}
-	if f.LatencyMax.Value > 0 {
+	if s.Answered == 0 && s.Requests > 0 {
+		clauses = append(clauses, "no request answered")
+	} else if f.LatencyMax.Value > 0 {
 		quantiles := "median " + s.bound("", "up to ") + length(f.LatencyP50.Value)
 		if p99 := length(f.LatencyP99.Value); !brief && p99 != length(f.LatencyMax.Value) {
 			quantiles += ", p99 " + p99
