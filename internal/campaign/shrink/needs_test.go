@@ -25,7 +25,7 @@ func TestNeedsNamesFaultsByTheirLines(t *testing.T) {
 		const format = "name: x\nduration: 3s\ncluster: {nodes: 3}\ntimeline:\n- {at: 1s, %s}\n- {at: 1s, %s}\nexpect: %s"
 		f, err := scenarios.Parse("x.yaml", fmt.Appendf(nil, format, c.first, c.second, c.expect))
 		require.NoError(t, err)
-		require.Equal(t, c.want, shrink.Needs(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}), c)
+		require.Equal(t, c.want, needsOf(f), c)
 	}
 }
 
@@ -41,6 +41,10 @@ timeline:
 clients: {count: 1, rate: 20/s}
 expect: {during: 2500ms..3s, commits: ">= 1"}`))
 	require.NoError(t, err)
-	require.Contains(t, shrink.Needs(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}),
+	require.Contains(t, needsOf(f),
 		"`join` in line 5 and in line 6, without which the run fails differently")
+}
+
+func needsOf(f scenarios.File) string {
+	return shrink.FindNeeds(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}).Text
 }

@@ -8,7 +8,6 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/util/phrase"
-	"raftsim/raft/raftdef"
 )
 
 // Clauses describes the summary. No threshold changes a figure: one is left out only if it is zero, or if another
@@ -123,7 +122,7 @@ func (s *Summary) members() (clauses []string) {
 		clauses = append(clauses, fmt.Sprintf("%s ended %s entries behind%s", atEnd.Name, part(atEnd), s.note(atEnd.Seed)))
 	}
 	if d := s.Down; len(d.Nodes) > 0 {
-		clauses = append(clauses, nameMembers(d.Nodes)+" ended out of service"+s.note(d.Seed))
+		clauses = append(clauses, failure.List(d.Nodes)+" ended out of service"+s.note(d.Seed))
 	}
 	return clauses
 }
@@ -148,14 +147,6 @@ func (s *Summary) note(seed uint64, details ...string) string {
 }
 
 func part(f Figure[uint64]) string { return phrase.Grouped(f.Value) + " of " + phrase.Grouped(f.Of) }
-
-func nameMembers(nodes []raftdef.NodeID) string {
-	const mostNamed = 3
-	if len(nodes) > mostNamed {
-		return phrase.Count(len(nodes), "member")
-	}
-	return failure.List(nodes)
-}
 
 // Moment formats a point in time, so that it cannot be read as a duration.
 func Moment(t time.Duration) string { return "t=" + length(t) }

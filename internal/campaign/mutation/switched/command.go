@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"raftsim/internal/campaign/mutation"
@@ -40,12 +39,6 @@ func Command(ctx context.Context, c *mutation.Checkout) (string, error) {
 		Variable, EditVariable)
 	files["raft/replica/raftsim_edit.go"] = fmt.Appendf(nil,
 		"package replica\nimport \"os\"\nvar _raftsimEdited = os.Getenv(%q) == %q\n", EditVariable, Edited)
-	const statements = "internal/campaign/mutation/statements"
-	if _, err := os.Stat(filepath.Join(c.Root, statements)); err == nil { // an earlier release may lack it
-		files["cmd/raftsim/raftsim_statements.go"] = fmt.Appendf(nil,
-			"package main\nimport (\"os\"; %q)\nfunc init() { statements.Serve(os.Getenv(%q)) }\n",
-			"raftsim/"+statements, Variable)
-	}
 	return c.BuildFiles(ctx, "switched", files)
 }
 
