@@ -45,12 +45,6 @@ func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error)
 	} else if f.Draw != nil {
 		s = f.Draw(seed)
 	}
-	otherTraffic := !caps.Has(capability.Sessions) || caps.Has(capability.Streams) || caps.Application != nil
-	if otherTraffic && !f.generated && f.builtIn() {
-		s = faultmodel.PortableCounts(s)
-	} else if !caps.Has(capability.Internals) && !f.generated && f.builtIn() {
-		s = faultmodel.WithoutBudgets(s)
-	}
 	switch {
 	case f.generated:
 		return f.loadAudit(generate.Fit(s, seed, under, f.faults), under, canceled)

@@ -58,10 +58,9 @@ expect:
     commits: ">= 20"
   - by: 6s
     leader: elected
-    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 6s..7s
     commits: ">= 20"
-    subject: raftsim
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - by: 12500ms
     leader: elected
   - during: 12500ms..14s

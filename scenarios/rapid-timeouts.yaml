@@ -37,7 +37,6 @@ expect:
     leader: elected
   - during: 2s..5s
     terms: ">= 60"             # elections all the time
-    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - by: 6s
     leader: elected
   - during: 6s..7s             # a stable leader commits

@@ -20,4 +20,3 @@ expect:
   - always: safety
   - by: 4s
     lag: "< 20"
-    subject: raftsim           # the paper allows a leader to back up by one entry

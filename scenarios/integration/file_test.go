@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -155,17 +154,4 @@ func TestBuiltInRaftMustShowWhatABuiltInFileAsks(t *testing.T) {
 	require.Equal(t, obligation.Inconclusive, assess.DecideRun(new(f.Run(1, scenarios.Options{}))).Outcome)
 	other := scenarios.Options{Subject: &subject.Subject{Name: "other"}}
 	require.Equal(t, obligation.Pass, assess.DecideRun(new(f.Run(1, other))).Outcome)
-}
-
-func TestMessageBudgetsBindOnlyTheBuiltInRaft(t *testing.T) {
-	f, err := scenarios.Load("3b-count")
-	require.NoError(t, err)
-	core := &subject.Subject{Name: "core", Declared: &capability.Set{Have: capability.KeyValue}}
-	binds := func(e script.Expectation) bool {
-		counts, _ := e.Want.(script.Counts)
-		return e.Subject == "" &&
-			slices.ContainsFunc(counts.Comparisons, func(c script.Comparison) bool { return c.Metric == script.RPCs })
-	}
-	require.True(t, slices.ContainsFunc(f.For(nil, 1).Expect, binds))
-	require.False(t, slices.ContainsFunc(f.For(core, 1).Expect, binds))
 }

@@ -27,10 +27,7 @@ expect:
     leader: elected
   - during: 0s..4s
     elections: "== 1"
-    commits: "<= 1"
-  - during: 0s..4s
     commits: "== 1"            # the leader's initial no-op entry
-    subject: raftsim           # Figure 2 does not require a no-op
   - during: 1s..4s
     terms: "== 0"
     rpcs: ">= 236"             # two followers, twenty heartbeats a second and their answers

@@ -33,31 +33,22 @@ expect:
     leader: elected
   - by: 2200ms
     leader: elected
-    subject: raftsim   # in other Rafts, a candidate with a stale log may delay the election
   - by: 3400ms
     leader: elected
-    subject: raftsim
   - by: 4600ms
     leader: elected
-    subject: raftsim
   - by: 5800ms
     leader: elected
-    subject: raftsim
   - by: 7000ms
     leader: elected
-    subject: raftsim
   - by: 8200ms
     leader: elected
-    subject: raftsim
   - by: 9400ms
     leader: elected
-    subject: raftsim
   - by: 10600ms
     leader: elected
-    subject: raftsim
   - by: 11800ms
     leader: elected
-    subject: raftsim
   - elections: ">= 4"
   - by: end
     replicas: identical

@@ -45,7 +45,6 @@ expect:
     commits: "== 0"
   - during: 3010ms..4s
     terms: ">= 3"              # they keep campaigning
-    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - during: 4s..5s
     elections: ">= 1"
   - by: 5s

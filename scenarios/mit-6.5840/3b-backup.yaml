@@ -50,26 +50,18 @@ expect:
   - always: safety
   - history: linearizable
   - during: 500ms..2s
-    commits: ">= 100"
-    elections: ">= 1"
-  - during: 500ms..2s
-    elections: "<= 2"          # n4 or n5 may win just as n3's timer is fired
-  - during: 500ms..2s
     commits: ">= 101"          # and a leader's first entry
+    elections: "<= 2"
+  - during: 500ms..2s
     elections: "== 1"
-    subject: raftsim           # Figure 2 does not require a no-op
+    subject: raftsim           # in other Rafts, n4 or n5 may win just as n3's timer is fired
   - during: 2100ms..2200ms     # n5 finds where the logs of n1 and n2 match, and sends the rest
     rpcs: "<= 48"
   - during: 2s..4s
-    commits: ">= 100"
-    elections: "<= 1"
-  - during: 2s..4s
     commits: ">= 101"
     elections: "== 1"
-    subject: raftsim           # a Raft that always uses PreVote may keep its leader
   - during: 4s..6s
     rpcs: "<= 350"             # two seconds of heartbeats, and no message for each entry
-    subject: raftsim           # the heartbeat rate of other Rafts depends on their ticks
   - by: 4500ms
     leader: elected
   - by: end

@@ -35,8 +35,6 @@ expect:
   - always: safety
   - history: linearizable
   - during: 0s..1s             # a leader's first entry, before any command
-    commits: "<= 1"
-  - during: 0s..1s
     commits: "== 1"
     subject: raftsim           # Figure 2 does not require a no-op
   - during: 1s..1100ms
@@ -51,9 +49,7 @@ expect:
     commits: "== 1"
   - during: 3100ms..4s
     commits: "== 0"
-  - commits: "<= 4"
   - commits: "== 4"
-    subject: raftsim
   - elections: "== 1"
   - by: end
     replicas: identical

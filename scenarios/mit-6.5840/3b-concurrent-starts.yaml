@@ -42,11 +42,9 @@ expect:
     commits: "== 5"
   - during: 1500ms..1600ms
     rpcs: "<= 32"              # one for each command to each follower and its answer, and two or three heartbeats
-    subject: raftsim           # other Rafts broadcast each commit immediately
   - during: 2s..2100ms
     commits: "== 20"
   - during: 2s..2100ms
     rpcs: "<= 88"
-    subject: raftsim
   - by: end
     replicas: identical

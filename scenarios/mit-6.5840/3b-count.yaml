@@ -41,17 +41,14 @@ expect:
     commits: "== 12"
   - during: 1500ms..1600ms
     rpcs: "<= 56"              # one for each command to each follower, and two heartbeats; the lab allows 84
-    subject: raftsim           # other Rafts broadcast each commit immediately
   - during: 2s..3s
     rpcs: "<= 120"             # twenty heartbeats to two followers, plus slack
   - during: 2s..3s
     rpcs: "<= 84"
-    subject: raftsim
   - during: 3s..4s
     rpcs: "<= 120"
     commits: "== 0"
   - during: 3s..4s
     rpcs: "<= 84"
-    subject: raftsim
   - by: end
     replicas: identical

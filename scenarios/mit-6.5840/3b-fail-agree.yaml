@@ -53,9 +53,7 @@ expect:
   - during: 4s..5s
     commits: "== 1"            # only the submitted command: the cluster is stable
     terms: "== 0"
-  - commits: ">= 7"
   - commits: ">= 9"            # seven commands, two leaders' first entries
-    subject: raftsim           # a Raft that always uses PreVote keeps its leader
   - by: end
     replicas: identical
   - sometimes: [partition-with-writes, term-changes]

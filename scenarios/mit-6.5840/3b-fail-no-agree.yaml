@@ -46,7 +46,6 @@ expect:
     elections: "== 0"
   - during: 1s..3s
     terms: ">= 3"              # the isolated servers campaign
-    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - by: 4s
     leader: elected
   - during: 4s..5s

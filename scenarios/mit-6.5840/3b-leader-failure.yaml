@@ -55,7 +55,6 @@ expect:
     elections: "== 0"
   - during: 3510ms..5s
     terms: ">= 3"
-    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - by: end
     replicas: identical
   - sometimes: [partition-with-writes, minority-leader-steps-down, logs-diverge, conflict-truncated]

@@ -50,21 +50,11 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..3s
-    commits: ">= 4"            # the three once their clients turn to the new leader, and one more
+    commits: "== 5"            # the three once their clients turn to the new leader, one more, and its no-op
     elections: "== 1"
-  - during: 1s..3s
-    commits: "<= 5"            # and that leader's no-op
-  - during: 1s..3s
-    commits: "== 5"
-    subject: raftsim           # Figure 2 does not require a no-op
-  - during: 3s..4500ms
-    commits: ">= 1"
-    elections: "== 1"
-  - during: 3s..4500ms
-    commits: "<= 2"
   - during: 3s..4500ms
     commits: "== 2"
-    subject: raftsim
+    elections: "== 1"
   - during: 5500ms..6s
     commits: "== 1"
   - by: end

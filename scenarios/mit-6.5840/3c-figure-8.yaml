@@ -53,10 +53,9 @@ expect:
   - by: 1s
     leader: elected
   - elections: ">= 24"
-    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 1s..7s
     commits: ">= 20"
-    subject: raftsim
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - by: end
     leader: elected
   - by: end

@@ -50,7 +50,6 @@ expect:
     subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - by: 9s
     leader: elected
-    subject: raftsim
   - during: 9s..10s
     commits: ">= 150"
     subject: raftsim

@@ -33,6 +33,5 @@ expect:
     commits: ">= 120"          # forty heartbeats, three for each
   - during: 1s..3s
     commits: ">= 230"
-    subject: raftsim
   - by: end
     replicas: identical

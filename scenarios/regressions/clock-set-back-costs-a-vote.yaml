@@ -33,4 +33,3 @@ expect:
   - history: linearizable
   - by: 3s
     members: [n1, n2, n3]
-    subject: raftsim

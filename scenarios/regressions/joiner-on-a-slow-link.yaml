@@ -19,4 +19,3 @@ expect:
   - by: 11s
     members: [n1, n2, n3, n4]
     lag: "< 20"
-    subject: raftsim           # the paper allows a leader to repeat its entries

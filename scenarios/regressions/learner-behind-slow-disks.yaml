@@ -29,4 +29,3 @@ expect:
   - always: safety
   - by: 7s
     members: [n1, n2, n3, n4]
-    subject: raftsim   # other Rafts may send no heartbeat while they wait for the disk

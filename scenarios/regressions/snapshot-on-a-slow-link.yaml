@@ -19,6 +19,4 @@ expect:
   - always: safety
   - by: 12s
     lag: "< 25"
-    subject: raftsim           # the paper allows a leader to repeat its snapshot
   - sometimes: [snapshot-installed]
-    subject: raftsim

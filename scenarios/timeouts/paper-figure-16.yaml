@@ -34,4 +34,4 @@ timeline:
 
 expect:
   - always: safety
-  - {during: 100ms..450ms, leader: n1, subject: raftsim}
+  - {during: 100ms..450ms, leader: n1}

@@ -108,7 +108,7 @@ func (r *Runner) addAreas(l *gapList) {
 	}
 }
 
-// addSteps adds the parts of each scenario that had no effect, and the states that it did not reach.
+// addSteps adds the parts of each scenario that had no effect, the states that it did not reach, and its measurements.
 func (a *Assessment) addSteps(l *gapList) {
 	for _, row := range a.Rows {
 		for _, g := range append(row.Account.StepGaps(nil), row.StateGaps()...) {
@@ -117,6 +117,14 @@ func (a *Assessment) addSteps(l *gapList) {
 				g.Brief.What = row.Name + ", " + g.Brief.What
 			}
 			l.add(g, triage.BuiltInStep.If(row.Case != nil))
+		}
+		for _, c := range row.Account.Counts {
+			if c.Kind == obligation.Measurement {
+				value := fmt.Sprintf("%s (seed %d; missed in %d of %s)", c.Reason, c.Seed, c.Runs(), countRuns(row.Runs))
+				g := triage.NewGap(triage.MeasurementGap, c.Name, value, "")
+				g.Scenario, g.State, g.Missed, g.Runs = row.Name, c.State, c.Runs(), row.Runs
+				l.add(g)
+			}
 		}
 	}
 }

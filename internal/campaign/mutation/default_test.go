@@ -57,7 +57,7 @@ func TestPlainGoTestCatchesEveryMutant(t *testing.T) {
 				out, err := cmd.CombinedOutput()
 				_, summary, failed := strings.Cut(string(out), "\nRaft failed ")
 				t.Log(args, err, summary)
-				return failed || strings.Contains(string(out), "\nRaft's behavior has changed")
+				return failed // a changed budget is no catch
 			})
 			require.Equal(t, name != control, caught, "a mutant that survives needs a file in scenarios/testdata/rare")
 		})

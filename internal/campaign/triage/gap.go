@@ -50,6 +50,8 @@ const (
 	StepGap  GapKind = "step"
 	StateGap GapKind = "state"
 	CheckGap GapKind = "check"
+	// MeasurementGap is a figure of a built-in file that another Raft has missed.
+	MeasurementGap GapKind = "measurement"
 	// ExemptionGap is a [failure.Caveat].
 	ExemptionGap GapKind = "exemption"
 	// OmissionGap is a fault or an operation that no run has had, and CodeGap a function that none has called.
@@ -70,6 +72,8 @@ func (g Gap) String() string {
 	switch {
 	case g.Kind == StateGap:
 		return g.Reason
+	case g.Kind == MeasurementGap:
+		return "measured: " + g.Reason
 	case g.Kind == ExemptionGap && g.Runs == 1:
 		return fmt.Sprintf("this run %s (%s)", g.Reason, g.Name)
 	case g.Kind == ExemptionGap:

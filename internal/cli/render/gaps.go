@@ -22,7 +22,7 @@ import (
 func (t *Table) printDetailedGaps(s console.Streams, gaps triage.Gaps) {
 	for _, g := range gaps.In(triage.DetailedView) {
 		switch {
-		case g.Kind == triage.StateGap: // its text has the file
+		case g.Kind == triage.StateGap, g.Kind == triage.MeasurementGap: // its text has the file
 			s.Sayf("%v\n", g)
 		case g.Kind == triage.StepGap && g.Action == "", g.Kind == triage.TestGap && !t.hasLine(g.Scenario):
 			s.Sayf("%s: %v\n", g.Scenario, g)
@@ -77,6 +77,8 @@ func printRunGaps(s console.Streams, file scenarios.File, r *scenarios.Result, i
 		switch o := &r.Obligations[i]; {
 		case o.Kind == obligation.Situation && o.State == obligation.NotApplicable && ownPass:
 			s.Printf("  %v: %s\n", o.State, o.Describe())
+		case o.Kind == obligation.Measurement:
+			s.Printf("  measured: %s\n", o.Reason)
 		case !o.IsGap() || o.Check != "":
 		case r.Verdict == scenarios.Violation && file.Draw != nil && o.Kind == obligation.Effect && o.Line == 0:
 			// The user has not chosen this workload, and its gaps do not weaken a failure.

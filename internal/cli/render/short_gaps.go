@@ -50,7 +50,7 @@ func PrintGaps(s console.Streams, m *mutant.Flag, gaps triage.Gaps, d obligation
 	lines := mergeGaps(gaps.Where(func(g triage.Gap) bool {
 		required := d.Outcome == obligation.Inconclusive && g.Reason != "" &&
 			d.Unmet.Has(func(o obligation.Obligation) bool { return o.Reason == g.Reason })
-		return g.Kind != triage.ExemptionGap && !required
+		return g.Kind != triage.ExemptionGap && g.Kind != triage.MeasurementGap && !required
 	}))
 	var rest []string
 	for i, line := range lines {
@@ -65,6 +65,13 @@ func PrintGaps(s console.Streams, m *mutant.Flag, gaps triage.Gaps, d obligation
 	}
 	if rest != nil {
 		PrintItem(s, "not tested", namesInALine(rest)+" ("+flag+" has more)")
+	}
+	measured := gaps.Of(triage.MeasurementGap)
+	for _, g := range measured[:min(len(measured), maxGaps)] {
+		PrintItem(s, "measured", g.Reason)
+	}
+	if more := len(measured) - maxGaps; more > 0 {
+		PrintItem(s, "", fmt.Sprintf("and %d more of the built-in Raft's figures (%s lists them)", more, flag))
 	}
 	printLimits(s, gaps.Of(triage.ExemptionGap))
 }

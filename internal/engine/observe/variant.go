@@ -38,22 +38,11 @@ func (w *Watch) noteQuorums() {
 // Quorums returns the quorum sizes of a run.
 func Quorums(w *Watch) *quorums.Table { return w.Members.sizes }
 
-// The assumptions that [Departure] names.
-const (
-	Majorities         = "majorities"
-	ConfiguredTimeouts = "the configured timeouts"
-)
+// OtherQuorums reports whether a run has had declared quorums other than majorities.
+func OtherQuorums(w *Watch) bool { return w.departures.quorums }
 
-// Departure names the assumption of the paper that has not held in a run, as its variant declares, or returns "".
-func Departure(w *Watch) string {
-	switch {
-	case w.departures.quorums:
-		return Majorities
-	case w.departures.timers:
-		return ConfiguredTimeouts
-	}
-	return ""
-}
+// OtherTimers reports whether a node has declared other ranges for its timers than the configured ones.
+func OtherTimers(w *Watch) bool { return w.departures.timers }
 
 // LongestDeclared returns the longest election timeout that a node has declared beyond its configured one, or 0.
 func LongestDeclared(w *Watch) time.Duration { return w.departures.longest }

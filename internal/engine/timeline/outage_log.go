@@ -155,7 +155,7 @@ func EndOutages(p *Play) *outage.Report {
 	if !p.Watch.Hidden() {
 		r.Outages, r.Leaders = l.outages, l.leaders
 	}
-	if observe.Departure(p.Watch) != "" { // the predictions assume majorities and the configured timeouts
+	if observe.OtherQuorums(p.Watch) || observe.OtherTimers(p.Watch) { // the predictions assume neither
 		for i := range r.Outages {
 			r.Outages[i].Settled = false
 		}

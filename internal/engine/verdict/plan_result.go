@@ -58,6 +58,8 @@ func Derive(r *Result) {
 			if o.Ended {
 				ended = append(ended, o.Name)
 			}
+		case obligation.Measurement:
+			parts = append(parts, o.Reason)
 		case obligation.Exemption:
 			r.Exemptions = append(r.Exemptions, o.Name)
 		case obligation.Case, obligation.Rule, obligation.Activity:

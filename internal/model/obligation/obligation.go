@@ -41,6 +41,8 @@ const (
 	// Expectation is an item of `expect`, and Sometimes is a state that one lists.
 	Expectation Kind = "expectation"
 	Sometimes   Kind = "sometimes"
+	// Measurement is a count or a deadline of a built-in file that another Raft has missed. Its reason has the value.
+	Measurement Kind = "measurement"
 	// Effect is an event that the scenario is written to cause: a timeline entry, a network fault, a load, or the event
 	// that an expectation measures.
 	Effect Kind = "effect"
@@ -110,6 +112,8 @@ type Obligation struct {
 	// Varies is set if this run lacks evidence that another seed may have. If one does, the gap does not count against
 	// a pass.
 	Varies bool `json:"varies,omitempty"`
+	// Stall marks the measurement of a window without any commit.
+	Stall bool `json:"stall,omitempty"`
 	// Reason says why the obligation is not shown or not applicable. Remedy, which may be empty, says what to change.
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`

@@ -1,0 +1,74 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+)
+
+// The counts and deadlines of a built-in file, its figures, describe the built-in Raft. A correct Raft may be slower or
+// send other messages, so for any other Raft they are measurements.
+
+// StallID is the failure of a window without any commit. A run that selects it fails at such a window, even if the
+// window's count is a measurement.
+const StallID = script.CountsHold + "/too-little-progress"
+
+// foreign reports whether the nodes run anything but the built-in Raft with its own state machine.
+func (r *Run) foreign() bool {
+	return !r.opts.Subject.Capabilities().Has(capability.Reference) || r.opts.Boot != nil && !r.external()
+}
+
+// measuresFigures reports whether the scenario's figures are measurements. Those of a case are derived from the
+// subject's configured timeouts, and hold while it keeps them.
+func (r *Run) measuresFigures() bool {
+	return r.opts.shipped.BuiltIn && r.foreign() &&
+		(r.scenario.Generator() == "" || r.watch != nil && observe.OtherTimers(r.watch))
+}
+
+// isFigure reports whether an unmet expectation is a count or a deadline. The others are the state at the end, a state
+// that must not occur, and a limit on further elections. An election that was overdue is no further one.
+func (r *Run) isFigure(k *failure.Kind, f *failure.Fields) bool {
+	switch k {
+	case failure.UnwantedLeader, failure.NotSteppedDown, failure.ForbiddenState, failure.EndsLeaderless,
+		failure.NeverServed:
+		return false
+	case failure.TooMany:
+		overdue := f.From > 0 && f.From == r.expect.leaderOverdue
+		return overdue || !counts(k, f, script.Elections, script.Terms, script.Candidacies, script.SplitVotes)
+	case failure.TooFew, failure.TooLittleProgress, failure.TooManyTerms:
+		return true
+	}
+	return k.Check == script.TimingHolds || k.Check != script.ReplicasAgree && !r.expect.settled
+}
+
+// counts reports whether a failure is a wrong count of one of some metrics.
+func counts(k *failure.Kind, f *failure.Fields, metrics ...script.Metric) bool {
+	return k.Check == script.CountsHold &&
+		slices.ContainsFunc(metrics, func(m script.Metric) bool { return m.String() == f.Reason })
+}
+
+// isStall reports whether a window that expects commits had none, although writes were on offer. Without a steady
+// load, that needs clients that retry, and time for several heartbeats.
+func (r *Run) isStall(k *failure.Kind, f *failure.Fields) bool {
+	clients, long := &r.scenario.Clients, f.To == 0 || f.To-f.From > r.scenario.Cluster.ElectionTimeout.Max
+	offered := clients.Count > 0 && (clients.Every > 0 || long && r.opts.Subject.Capabilities().Has(capability.Sessions))
+	return offered && k == failure.TooLittleProgress && counts(k, f, script.Commits) && f.Count == 0
+}
+
+// addMeasurement records the value with which the current expectation was missed.
+func (r *Run) addMeasurement(k *failure.Kind, f failure.Fields, stall bool) {
+	found := finding(k, f)
+	found.At = r.Now()
+	r.citeExpectation(&found)
+	if k.Check == script.LeaderPresent {
+		r.expect.leaderOverdue = r.Now()
+	}
+	r.each(k.Check, func(o *obligation.Obligation) { o.Exempt("it describes the built-in Raft") })
+	o := r.plan.Of(obligation.Measurement, failure.Location(&found.Fields)+found.Fields.Expected)
+	o.Stall = stall
+	o.Exempt(found.Detail)
+}
