@@ -22,8 +22,7 @@ type declaration struct {
 func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err error) {
 	d := declaration{commitMessages: v.CommitMessages}
 	for _, clause := range v.Waive {
-		check, code, _ := strings.Cut(clause, "/")
-		if slices.Contains(names()[safetyProperties:], check) && !failure.LosesCommitted(check, code) {
+		if check, code, _ := strings.Cut(clause, "/"); failure.Waivable(check, code) {
 			d.waived = append(d.waived, clause)
 		}
 	}
@@ -35,9 +34,6 @@ func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err erro
 	}
 	return err
 }
-
-// safetyProperties is the number of invariants, at the start of their table, that come from Figure 3 of the paper.
-const safetyProperties = 5
 
 // unwaived returns v, or nil if the variant waives its clause.
 func (c *Checker) unwaived(v *Violation) *Violation {

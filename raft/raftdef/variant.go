@@ -27,8 +27,8 @@ type Variant struct {
 	// CommitMessages lists further messages on which a node may advance its commit index.
 	CommitMessages []MessageKind
 	// Waive lists single clauses that the Raft breaks by design, each as the "check/code" of its failure. Of the
-	// built-in scenarios' expectations, "budgets" waives those that describe only the unchanged built-in Raft, and
-	// "expect/NAME" the leaders, counts and deadlines of one scenario.
+	// built-in scenarios' expectations, "budgets" waives the counts of messages and bytes, and "expect/NAME" the
+	// leaders, counts and deadlines of one scenario. A rule whose breach a waived clause would show is not tested.
 	Waive []string
 }
 

@@ -34,15 +34,13 @@ func TestDeclarationExcusesOnlyWhatItAffects(t *testing.T) {
 		expect              string
 		regression, excused bool
 	}{
-		{widerRange, deadline, false, true},
-		{widerRange, budget, false, true},
-		{widerRange, `elections: "> 9"`, false, true},
-		{widerRange, `during: 0s..10ms, commits: "> 0"`, false, true},
-		{widerRange, "during: 1s..2s, commits: 0", false, false},
+		{widerRange, deadline, false, false},
+		{widerRange, budget, false, false},
+		{widerRange, `during: 0s..10ms, commits: "> 0"`, false, false},
 		{widerRange, "during: 1s..2s, leader: none", false, false},
-		{widerRange, "by: end, members: [n1, n2]", false, false},
-		{widerRange, `commits: "> 9999"`, false, false},
-		{widerRange, deadline, true, false},
+		{raftdef.Variant{Quorums: ofFour(3, 2)}, deadline, false, true},
+		{waiving("budgets"), budget, false, true},
+		{waiving("budgets"), `commits: "> 9999", subject: raftsim`, false, false},
 		{raftdef.Variant{Quorums: ofFour(3, 2)}, deadline, true, false},
 		{waiving("budgets"), budget, true, false},
 		{waiving("expect/trial"), budget, true, true},

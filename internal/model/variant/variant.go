@@ -13,22 +13,11 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// Budgets is the waiver of the built-in scenarios' expectations that describe only the unchanged built-in Raft.
+// Budgets is the waiver of the built-in scenarios' counts of messages and bytes.
 const Budgets = "budgets"
 
 // Expectations, followed by the name of a built-in scenario, waives its expected leaders, counts and deadlines.
 const Expectations = "expect/"
-
-// waivable lists the checks that say how the paper reaches its guarantees.
-var waivable = []string{
-	"committed-entries", "configuration-changes", "durable-promises", "durable-state", "monotonic", script.Promises,
-	"refinement",
-}
-
-// Waivable reports whether a variant may waive a clause.
-func Waivable(check, code string) bool {
-	return slices.Contains(waivable, check) && !failure.LosesCommitted(check, code)
-}
 
 // Waives reports whether a variant, which may be nil, waives a clause.
 func Waives(v *raftdef.Variant, check, code string) bool {
@@ -90,12 +79,12 @@ func validateNames(kind string, names []string) error {
 func validateWaiver(clause string) error {
 	switch check, code, _ := strings.Cut(clause, "/"); {
 	case clause == Budgets, check+"/" == Expectations && code != "":
-	case !slices.Contains(waivable, check):
+	case !slices.Contains(failure.WaivableChecks, check):
 		return fmt.Errorf("it cannot waive %q; Waive takes %s, %sSCENARIO, and clauses of %s",
-			clause, Budgets, Expectations, phrase.And(waivable))
+			clause, Budgets, Expectations, phrase.And(failure.WaivableChecks))
 	case failure.Lookup(check, code) == nil:
 		return fmt.Errorf("it waives %q, which is not one clause; write check/code, as the failure names it", clause)
-	case !Waivable(check, code):
+	case !failure.Waivable(check, code):
 		return fmt.Errorf("it cannot waive %q, which shows lost or changed committed data; fix that failure", clause)
 	}
 	return nil

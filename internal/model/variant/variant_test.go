@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/variant"
 	"raftsim/raft"
 	"raftsim/raft/nodeenv"
@@ -212,7 +213,7 @@ func TestUnmetExpectationsOfBuiltInScenarios(t *testing.T) {
 		expect, advice string
 	}{
 		{raftdef.Variant{}, budget, "this alone shows no bug"},
-		{raftdef.Variant{}, ownLine, "this alone shows no bug"},
+		{raftdef.Variant{}, ownLine, `add "expect/trial" to Waive`},
 		{budgets, budget, ""},
 		{budgets, general, `add "expect/trial" to Waive`},
 		{raftdef.Variant{Waive: []string{"expect/trial"}}, general, ""},
@@ -247,4 +248,25 @@ func TestOwnInvariantFailsAtItsEvent(t *testing.T) {
 	require.Equal(t, sim.EventTimer, last.Kind)
 	require.Equal(t, uint64(last.ID), r.Event)
 	require.Equal(t, last.At, r.At)
+}
+
+func TestWaivedClauseLeavesItsRuleUntested(t *testing.T) {
+	for _, c := range []struct{ clause, rule, outcome string }{
+		{"durable-promises/ack-not-synced", rule.DurableEntries, rule.NotCheckable},
+		{"durable-promises/ack-not-synced", rule.PowerFailure, rule.NotCheckable},
+		{"committed-entries/no-majority", rule.MajorityCommits, rule.NotCheckable},
+		{"promises/transfer-not-aborted", rule.DurableEntries, rule.Held},
+	} {
+		declare(t, waiving(c.clause))
+		var all rule.Evidence
+		for seed := uint64(1); seed <= 5; seed++ {
+			r := load(t, "rules/"+c.rule).Run(seed, scenarios.Options{})
+			require.Len(t, r.Rules, 1)
+			all.Add(&r.Rules[0])
+		}
+		require.Equal(t, c.outcome, all.Outcome(), c)
+		if c.outcome != rule.Held {
+			require.Contains(t, all.String(), "the variant waives "+c.clause)
+		}
+	}
 }

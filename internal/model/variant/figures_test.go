@@ -1,0 +1,87 @@
+package variant_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// asOtherRaft returns the options that run a scenario as a built-in file, with another Raft than the one it describes.
+func asOtherRaft() scenarios.Options {
+	o := scenarios.Options{Subject: &subject.Subject{Name: "other"}}
+	verdict.MarkShipped(&o, verdict.Shipped{BuiltIn: true})
+	return o
+}
+
+func TestFiguresAreMeasurementsForAnotherRaft(t *testing.T) {
+	const forced = "timeline: [{at: 1s, timeout: follower}], "
+	for _, c := range []struct{ keys, measured string }{
+		{`expect: {commits: "> 9999"}`, "expected commits > 9999, but there were "},
+		{`expect: {rpcs: "< 2"}`, "expected rpcs < 2, but there were "},
+		{`expect: {elections: "> 99"}`, "expected elections > 99, but there w"},
+		{"expect: {by: 10ms, leader: elected}", "expected a leader by 10ms, but "},
+		{"expect: {by: 1s, members: [n1, n2]}", "expected members"},
+		{`expect: {first_leader: "< 1ms"}`, "expected first_leader < 1ms, but "},
+		{"expect: [{by: 10ms, leader: elected}, {during: 10ms..2s, terms: 0}]", "expected terms == 0"},
+		{forced + "expect: {during: 900ms..2s, terms: 0}", ""},
+		{forced + "expect: [{by: 10ms, leader: elected}, {during: 900ms..2s, terms: 0}]", ""},
+		{"expect: {by: end, members: [n1, n2]}", ""},
+		{"expect: {during: 1s..2s, leader: none}", ""},
+	} {
+		f, o := parse(t, c.keys), asOtherRaft()
+		require.Equal(t, scenarios.Violation, f.Run(1, scenarios.Options{Subject: o.Subject}).Verdict, "a user's file")
+		r := f.Run(1, o)
+		require.Equal(t, c.measured != "", r.Verdict == scenarios.Pass, "%s: %s", c.keys, r.Line())
+		require.Contains(t, strings.Join(r.NotJudged, "\n"), c.measured)
+	}
+}
+
+func TestLivenessOfAnotherRaftGetsTheUsualBound(t *testing.T) {
+	f, o := parse(t, "timeline: [{at: 1s, crash: all}], expect: {liveness: {within: 1ms}}"), asOtherRaft()
+	require.Equal(t, scenarios.Violation, f.Run(1, scenarios.Options{Subject: o.Subject}).Verdict)
+	require.Equal(t, scenarios.Pass, f.Run(1, o).Verdict)
+}
+
+func TestWindowWithoutCommitsFailsOnlyInMostSeeds(t *testing.T) {
+	f := parse(t, `cluster: {nodes: 3}, expect: {during: 1s..2s, commits: "> 0"}`)
+	// stallFirst keeps the nodes from committing in the first runs. The run under test is the first of all.
+	stallFirst := func(runs int) scenarios.Options {
+		o := asOtherRaft()
+		o.Script = func(r *scenarios.Run) {
+			if runs--; runs >= 0 {
+				r.World().Crash(1)
+				r.World().Crash(2)
+			}
+		}
+		return o
+	}
+	rare := f.Run(100, stallFirst(1+4))
+	require.Equal(t, scenarios.Pass, rare.Verdict, rare.Line())
+	require.Contains(t, strings.Join(rare.NotJudged, "\n"), "but there were 0")
+
+	usual := f.Run(100, stallFirst(1+5+1))
+	require.Equal(t, verdict.StallID, usual.ID)
+	require.EqualValues(t, 100, usual.Seed)
+	replay := stallFirst(1)
+	replay.Failure = usual.Selector
+	require.Equal(t, usual.Fingerprint, f.Run(100, replay).Fingerprint)
+}
+
+func TestAssessmentShowsMeasurements(t *testing.T) {
+	f := load(t, "leader-failure@clients.rate=1/s")
+	q := assess.Request{Tests: []assess.Test{{File: f, Seeds: f.Scenario.Seeds.First(2)}}}
+	q.Sweep.Run.Subject = asOtherRaft().Subject
+	runner := assess.NewRunner(q)
+	require.NoError(t, runner.Run(t.Context()))
+	require.False(t, runner.AnyFailed())
+	lines := runner.Gaps().In(triage.ShortView).Of(triage.MeasurementGap).Lines()
+	require.Regexp(t, `measured: .*leader-failure.yaml:\d+: expected commits >= \d+ .* there were \d+ \(seed 1; missed in`,
+		strings.Join(lines, "\n"))
+}
