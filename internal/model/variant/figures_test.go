@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
@@ -84,4 +85,12 @@ func TestAssessmentShowsMeasurements(t *testing.T) {
 	lines := runner.Gaps().In(triage.ShortView).Of(triage.MeasurementGap).Lines()
 	require.Regexp(t, `measured: .*leader-failure.yaml:\d+: expected commits >= \d+ .* there were \d+ \(seed 1; missed in`,
 		strings.Join(lines, "\n"))
+}
+
+func TestWindowWithoutCommitsFailsInWorkers(t *testing.T) {
+	f, o := parse(t, `timeline: [{at: 0s, crash: all}], expect: {during: 1s..2s, commits: "> 0"}`), asOtherRaft()
+	o.Elsewhere = func(path string, _ []byte, seed uint64, o scenarios.Options) scenarios.Result {
+		return verdict.Scenario(path, f.Scenario, seed, builtin.AsDefault(o), nil)
+	}
+	require.Equal(t, verdict.StallID, f.Run(1, o).ID)
 }
