@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/raft/raftdef"
 )
 
 // The counts and deadlines of a built-in file, its figures, describe the built-in Raft. A correct Raft may be slower or
@@ -56,7 +57,18 @@ func counts(k *failure.Kind, f *failure.Fields, metrics ...script.Metric) bool {
 func (r *Run) isStall(k *failure.Kind, f *failure.Fields) bool {
 	clients, long := &r.scenario.Clients, f.To == 0 || f.To-f.From > r.scenario.Cluster.ElectionTimeout.Max
 	offered := clients.Count > 0 && (clients.Every > 0 || long && r.opts.Subject.Capabilities().Has(capability.Sessions))
-	return offered && k == failure.TooLittleProgress && counts(k, f, script.Commits) && f.Count == 0
+	return offered && k == failure.TooLittleProgress && counts(k, f, script.Commits) && f.Count == 0 && !r.repairsLog()
+}
+
+// repairsLog reports whether a leader is searching for a follower's last matching entry, or sending the rest. That may
+// take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends.
+func (r *Run) repairsLog() bool {
+	since := r.Now() - r.scenario.Cluster.ElectionTimeout.Max
+	return slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool {
+		wire, _ := r.watch.Wire(n.ID)
+		searched := wire.LowestRejected > 0 && wire.RejectedAt > since
+		return searched || observe.Repairing(r.watch, []raftdef.NodeID{n.ID}, since)
+	})
 }
 
 // addMeasurement records the value with which the current expectation was missed.
