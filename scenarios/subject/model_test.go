@@ -87,7 +87,9 @@ func TestFixedTiming(t *testing.T) {
 	require.Equal(t, 3*time.Second, own.For(under, 1).Duration, "a user's file runs as written")
 
 	under.Timing = subject.Timing{}
-	require.Equal(t, scenarios.Violation, f.Run(1, scenarios.Options{Subject: under}).Verdict)
+	missesDeadline := func(line string) bool { return strings.Contains(line, "expected a leader by") }
+	require.False(t, slices.ContainsFunc(r.NotJudged, missesDeadline))
+	require.True(t, slices.ContainsFunc(f.Run(1, scenarios.Options{Subject: under}).NotJudged, missesDeadline))
 }
 
 func TestSkip(t *testing.T) {
