@@ -65,7 +65,7 @@ func (c *Checker) change(s *step, k int) *Violation {
 	switch {
 	case before.index > o.Commit:
 		return s.violated(failure.ConcurrentChange, facts{Index: next.index, OtherIndex: before.index})
-	case n.log.term(o.Commit) != o.Term:
+	case n.log.term(o.Commit) != o.Term && (o.ConfigurationOf == nil || changesVotersAlone(before.config, next.config)):
 		return s.violated(failure.ChangeBeforeCommit, facts{Index: next.index})
 	case before.config == nil:
 		return nil
@@ -75,6 +75,13 @@ func (c *Checker) change(s *step, k int) *Violation {
 		return nil
 	}
 	return s.violated(failure.DisjointChange, changeFacts(before.config, next.config, next.index))
+}
+
+// changesVotersAlone reports whether a step changes the voters without joint consensus. Raft needs a commit of the
+// leader's own term only before such a step, whose quorums may miss those of an earlier leader's competing change. The
+// built-in Raft waits before every step.
+func changesVotersAlone(from, to *raftdef.Configuration) bool {
+	return from != nil && !from.Joint() && !to.Joint() && !sameVoters(from.Voters, to.Voters)
 }
 
 // stepsTo reports whether one configuration may follow another.

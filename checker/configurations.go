@@ -68,10 +68,17 @@ func (n *node) rollBack(i raftdef.Index) bool {
 // latest is the configuration that a node's log ends with.
 func (n *node) latest() configured { return n.configurations[len(n.configurations)-1] }
 
-// takeConfiguration takes in an entry that a node appended.
+// takeConfiguration records a configuration entry that a node has appended.
 func (s *step) takeConfiguration(e *raftdef.Entry) {
 	if s.o.InForceWhenApplied {
 		s.propose(e.Index)
+		return
+	}
+	if s.o.ConfigurationOf != nil {
+		if config := s.o.ConfigurationOf(e.Index); config != nil {
+			s.n.configurations = append(s.n.configurations, configured{config, e.Index})
+			s.changes++
+		}
 		return
 	}
 	config, err := raftdef.DecodeConfiguration(e.Data)

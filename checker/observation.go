@@ -58,6 +58,9 @@ type Observation struct {
 	// go.etcd.io/raft. Configuration is then the latest applied one, and the checker does not decode configuration
 	// entries.
 	InForceWhenApplied bool
+	// ConfigurationOf is for a Raft that encodes configurations in its own way. It returns the configuration of such an
+	// entry in Suffix, or nil if the entry changes nothing. Without it, [raftdef.DecodeConfiguration] must accept them.
+	ConfigurationOf func(raftdef.Index) *raftdef.Configuration
 	// ReadsUntold declares that messages do not identify the reads they confirm. Reads are then checked only through
 	// the client history.
 	ReadsUntold bool

@@ -81,13 +81,14 @@ func (n *node) accept(from nodeenv.ClientID, q *kv.Request) bool {
 		n.reply(&c, kv.Invalid)
 		return false
 	}
-	if n.opts.ReadIndex && q.Op == kv.Get && n.can.Reader != nil {
+	byReadIndex := n.opts.ReadIndex && q.Op == kv.Get && n.can.Reader != nil
+	if n.now.Role != raftdef.Leader && (!byReadIndex || n.style.leaderOnlyReads) {
+		n.reply(&c, kv.NotLeader)
+		return false
+	}
+	if byReadIndex {
 		n.readIndex(&c)
 	} else {
-		if n.now.Role != raftdef.Leader {
-			n.reply(&c, kv.NotLeader)
-			return false
-		}
 		command := make([]byte, nameBytes, nameBytes+kv.MaxOverhead+len(q.Key)+len(q.Value)+len(q.Expect))
 		binary.LittleEndian.PutUint64(command, c.name)
 		if n.core.Propose(kv.Encode(command, q, n.clock())) != nil {

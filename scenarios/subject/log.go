@@ -13,6 +13,8 @@ type log struct {
 	tail     []raftdef.Entry
 	// changed is the lowest index written since that was last asked, 0 for none.
 	changed raftdef.Index
+	// members holds the configuration that precedes the log and, with [Stepped].MembersOnAppend, those of its entries.
+	members []Members
 	// memory backs tail. It may be nil.
 	memory *nodeenv.Memory
 }

@@ -157,20 +157,30 @@ func (n *node) caughtUp(id uint64) bool {
 	return false
 }
 
-// configured records the membership that is in force from an index on.
+// configured records the membership that the node has applied at an index. It is in force unless the log decides.
 func (n *node) configured(m *Members, at raftdef.Index) {
-	for _, list := range n.members.lists() {
+	if n.style.membersOnAppend != nil {
+		return
+	}
+	n.noteRetired(&n.members, m)
+	n.noteJoiners(m, at)
+	n.use(m, at)
+}
+
+// noteRetired records the members that a change removes.
+func (n *node) noteRetired(before, after *Members) {
+	for _, list := range before.lists() {
 		for _, id := range *list {
-			if m.standing(id) == Stranger {
+			if after.standing(id) == Stranger {
 				n.membership.retired = append(n.membership.retired, id)
 			}
 		}
 	}
-	n.noteJoiners(m, at)
-	n.members = *m
-	for _, list := range n.members.lists() {
-		*list = slices.Clone(*list) // the core may update its own lists in place
-	}
+}
+
+// use puts a membership in force from an index on.
+func (n *node) use(m *Members, at raftdef.Index) {
+	n.members = m.clone() // the core may update its own lists in place
 	n.config = n.members.configuration()
 	n.now.ConfigurationIndex = at
 	n.fresh(Anything)

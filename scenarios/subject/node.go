@@ -69,7 +69,9 @@ type node struct {
 
 // style holds the options of [Stepped] that change how the host drives its core.
 type style struct {
-	blocking, batches, retryReads, singleChanges, reusesIDs, noLearners, noDemotion bool
+	blocking, batches, retryReads, singleChanges, reusesIDs, noLearners, noDemotion, leaderOnlyReads bool
+
+	membersOnAppend func(Members, raftdef.Entry) (Members, error)
 }
 
 var (
@@ -148,17 +150,20 @@ func (n *node) open(storage func(wal.FS, raftdef.Birth) (Storage, *Found, error)
 		n.host.Voters = append(n.host.Voters, idOf(v.ID, v.Incarnation))
 	}
 	n.members = Members{Voters: n.host.Voters}
-	n.config = n.members.configuration()
+	n.config, n.log.members = n.members.configuration(), []Members{n.members.clone()}
 	if s := found.Snapshot; s != nil {
 		if err := n.machine.Restore(s.Data); err != nil {
 			return fmt.Errorf("restoring the snapshot at index %d: %w", s.Index, err)
 		}
-		n.log.restart(s.Index, s.Term)
+		n.restartLog(s)
 		n.configured(&s.Members, s.Index)
 		n.now.Applied, n.compacts.last = s.Index, s.Index
 	}
 	if len(found.Entries) > 0 {
 		n.log.write(found.Entries)
+	}
+	if err := n.trackMembers(found.Entries); err != nil {
+		return err
 	}
 	n.log.note(n.log.base + 1)
 	n.now.Commit, n.saved = n.now.Applied, found.Commit // a core may find out anew what is committed
@@ -363,6 +368,9 @@ func (n *node) take(o *Output) error {
 	entries := n.log.stored().Lacks(o.Entries)
 	if len(entries) > 0 {
 		n.append(entries)
+		if err := n.trackMembers(entries); err != nil {
+			return err
+		}
 	}
 	writes := hardChanged || b.snapshot || len(entries) > 0
 	if n.style.blocking && (writes || len(n.writes) > 0) {
@@ -553,10 +561,19 @@ func (n *node) exists(id raftdef.NodeID) bool {
 func (n *node) install(s *Snapshot) error {
 	n.hide()
 	n.installs++
-	n.log.restart(s.Index, s.Term)
+	n.restartLog(s)
 	n.synced = 0
 	n.compacts.last = s.Index // only an installed snapshot is stored, and so postpones the node's own
 	return n.fastForward(s)
+}
+
+// restartLog replaces the log with a snapshot.
+func (n *node) restartLog(s *Snapshot) {
+	n.log.restart(s.Index, s.Term)
+	n.log.members = []Members{s.Members.clone()}
+	if n.style.membersOnAppend != nil {
+		n.use(&s.Members, s.Since)
+	}
 }
 
 // retainsSuffix reports whether the core keeps the entries that follow a snapshot of a prefix of its log (Raft paper,

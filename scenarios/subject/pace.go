@@ -48,10 +48,17 @@ func (n *node) PaceApply(cost func() time.Duration) {
 // appliedMembers returns the members as of the applied index, which is what a snapshot must have.
 func (n *node) appliedMembers() Members {
 	members := n.members
-	if len(n.pace.changes) > 0 {
+	if n.style.membersOnAppend != nil {
+		members = n.log.membersAt(n.now.Applied).clone()
+	} else if len(n.pace.changes) > 0 {
 		members = n.pace.changes[0].before
 	}
-	if len(members.Voters) == 0 { // a joiner that replays the log has yet to reach the first change
+	return n.orFounders(members)
+}
+
+// orFounders supplies the members of a joiner that replays the log, and has yet to reach the first change.
+func (n *node) orFounders(members Members) Members {
+	if len(members.Voters) == 0 {
 		members.Voters = slices.Clone(n.opts.Founders) // all nodes share the options
 	}
 	return members

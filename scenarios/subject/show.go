@@ -77,7 +77,7 @@ func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 		s.DurableHard = raftdef.HardState{Term: n.durable.Term, Vote: nameOf(n.durable.Vote)}
 		o.Incarnation, o.Role, o.Term, o.Vote = n.Incarnation(), s.Role, s.Term, s.Vote
 		o.DurableTerm, o.DurableVote = s.DurableHard.Term, s.DurableHard.Vote
-		o.ReadsUntold, o.InForceWhenApplied = true, true
+		o.ReadsUntold, o.InForceWhenApplied = true, n.style.membersOnAppend == nil
 		o.FollowsVote = s.Role == raftdef.Follower && s.Leader != raftdef.None && s.Leader == s.Vote
 	}
 	l, now, config, synced := &n.log, &n.now, n.config, n.synced
@@ -87,6 +87,9 @@ func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 	if news == Anything {
 		s.Base, s.BaseTerm, s.ConfigurationIndex = l.base, l.baseTerm, now.ConfigurationIndex
 		o.Base, o.BaseTerm, o.ConfigurationIndex, o.Configuration = s.Base, s.BaseTerm, s.ConfigurationIndex, config
+		if !o.InForceWhenApplied {
+			o.ConfigurationOf = l.configurationOf
+		}
 	}
 	s.LastIndex, s.LastTerm, s.Commit, s.Applied, s.DurableIndex = l.last(), l.lastTerm(), now.Commit, now.Applied, synced
 	o.LastIndex, o.Commit, o.Applied, o.DurableIndex = s.LastIndex, s.Commit, s.Applied, s.DurableIndex

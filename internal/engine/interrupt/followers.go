@@ -59,6 +59,9 @@ func readAtIdleFollower(x *sweepTrial) {
 	f := failure.Fields{Node: id, Peer: leader, Duration: d.Timeouts(driver.SilenceTimeouts), From: d.World().Now()}
 	ignored := keepsIgnoring(d, leader, read)
 	f.To = d.World().Now()
+	if d.Watch().Subject.ConfirmsReads() {
+		f.ByDesign = "if only your leader serves ReadIndex, set LeaderOnlyReads in subject.Stepped (docs/go-core.md)"
+	}
 	if ignored && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
 		!ignores(d, d.Put(id)) && d.Followed(leader, nodeset.Just(id)) {
 		d.FailAfterWait(followerIgnoresReads, f)
