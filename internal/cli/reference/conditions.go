@@ -10,9 +10,9 @@ var conditions = map[string]string{
 	"leader-append-only/sent-two-logs": "A leader's messages, its vote request included, give one index two " +
 		"terms.",
 	"leader-append-only/sent-two-commands": "A leader's messages give one index two commands.",
-	"leader-append-only/sent-no-previous-term": "A follower rejects an append after an entry that it has " +
-		"acknowledged, and the append gives that entry a term of 0 or less. Usually the leader has compacted the " +
-		"entry, and sends no snapshot.",
+	"leader-append-only/sent-no-previous-term": "A warning. A follower rejects an append after an entry that it " +
+		"has acknowledged, and the append gives that entry a term of 0 or less. Usually the leader has compacted the " +
+		"entry. That is harmless if it also sends a snapshot.",
 	"log-matching/sent-entries-with-gap": "The index in an entry is beyond its position in the append, although " +
 		"earlier appends were consistent. Usually the leader sends only its newest entry, instead of all from nextIndex.",
 

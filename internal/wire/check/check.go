@@ -31,7 +31,7 @@ type Config struct {
 	Now func() time.Duration
 	// Report receives each violation and the nodes involved. Checking continues afterwards.
 	Report func(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID)
-	// Warn, if set, receives a [VoteForLeader]. Otherwise that is a violation like any second vote.
+	// Warn, if set, receives the warnings. Without it, a [VoteForLeader] is a violation like any second vote.
 	Warn func(k *failure.Kind, f failure.Fields)
 }
 

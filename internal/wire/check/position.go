@@ -60,16 +60,18 @@ func (t *term) answersWithoutTerm(m *wire.Message) (wire.Flaw, bool) {
 }
 
 // blamesSender is called for a rejection of the entry prev, which its sender has acknowledged. It reports whether the
-// append has denied that entry its term. The follower then had to reject it, and the leader is reported instead.
+// append has denied that entry its term, so that the follower had to reject it. The leader only gets a warning: such an
+// append changes no log, and if the follower stays behind, the progress check fails.
 func (c *Checker) blamesSender(t *term, m *wire.Message, prev int64) bool {
 	flaw, found := t.answersWithoutTerm(m)
-	known := t.log.atOrBefore(prev)
-	if !found || !c.fieldUse.previousTerm || c.fieldUse.placeholder || prev > known.hi {
+	if !found || !c.fieldUse.previousTerm || c.fieldUse.placeholder {
 		return false
 	}
-	c.report(previousTermMissing, failure.Fields{
-		Node: t.leader, Peer: m.From, Term: raftdef.Term(t.number), Index: raftdef.Index(prev),
-		EntryTerm: raftdef.Term(known.term), Text: flaw.String(),
-	})
+	if known := t.log.atOrBefore(prev); prev <= known.hi && c.Warn != nil {
+		c.Warn(previousTermMissing, failure.Fields{
+			Node: t.leader, Peer: m.From, Term: raftdef.Term(t.number), Index: raftdef.Index(prev),
+			EntryTerm: raftdef.Term(known.term), Text: flaw.String(), Events: []uint64{c.event},
+		})
+	}
 	return true
 }

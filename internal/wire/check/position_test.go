@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -51,13 +52,16 @@ func TestRejectionIsBlamedOnTheFirstWrongAct(t *testing.T) {
 		code                     string
 		accused                  raftdef.NodeID
 	}{
-		"term 0":         {1, 0, 2, previousTermMissing.Code, 1},
-		"term -1":        {1, -1, 2, previousTermMissing.Code, 1},
+		"term 0":         {1, 0, 2, "warning " + previousTermMissing.Code, 1},
+		"term -1":        {1, -1, 2, "warning " + previousTermMissing.Code, 1},
 		"right term":     {1, 1, 2, entryForgotten.Code, 2},
 		"placeholder":    {0, 0, 2, entryForgotten.Code, 2},
 		"beyond its log": {1, 0, 3, "", raftdef.None},
 	} {
 		c := newCluster()
+		c.Warn = func(k *failure.Kind, f failure.Fields) {
+			c.codes, c.fields = append(c.codes, "warning", k.Code), append(c.fields, f)
+		}
 		c.replicated()
 		c.granted(appends(1, 2, 1, 2, 1, 0))
 		c.granted(appends(1, 2, 1, 2, test.accepted, 0))
