@@ -168,8 +168,8 @@ func TestHiddenClusterIsHealedToConfirmAnOutage(t *testing.T) {
 
 // A lost request costs the new client a whole timeout of the workload, which can be many rounds.
 func TestLostRepeatsAreNoStall(t *testing.T) {
-	const text = "name: lossy\nduration: 5s\nnetwork: {loss: 20%}\nexpect: {liveness: core}\n" +
-		"clients: {count: 4, rate: 40/s, timeout: 3s, keys: 4, mix: {get: 30%, put: 40%, cas: 30%}}\n" +
+	const text = "name: lossy\nduration: 12s\nnetwork: {loss: 20%}\nexpect: {liveness: core}\n" +
+		"clients: {count: 4, rate: 40/s, timeout: 10s, keys: 4, mix: {get: 30%, put: 40%, cas: 30%}}\n" +
 		"timeline: [{at: 0s, crash: [n1, n2]}]\n"
 	f, err := scenarios.Parse("lossy.yaml", []byte(text))
 	require.NoError(t, err)

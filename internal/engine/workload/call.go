@@ -20,6 +20,8 @@ type Call struct {
 	Key, Value string
 
 	timeout time.Duration
+	// leader is the node that a refusal has named, or [raftdef.None].
+	leader raftdef.NodeID
 }
 
 // Put writes a new value to a key, given by its number, at a node.
