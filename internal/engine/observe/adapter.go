@@ -11,6 +11,7 @@ import (
 // dependOnMembers are the failures whose check counts or looks up voters.
 var dependOnMembers = []*failure.Kind{
 	failure.MinorityLeader, failure.LeadsByMinority, failure.CommittedByMinority, failure.CommitsByMinority,
+	failure.LeadsByOneSide, failure.CommittedByOneSide, failure.CommitsByOneSide,
 	failure.CampaignByNonVoter, failure.ConfigsDiffer,
 }
 
