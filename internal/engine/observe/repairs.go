@@ -9,7 +9,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// repair follows the work on a stepped follower's log that its state does not show: the leader's search for the last
+// repair follows the work on a follower's log that its state does not show: the leader's search for the last
 // matching entry, its walk over entries that the follower has, and the chunks of a snapshot. All can take a round trip
 // per step (Raft paper §5.3 and §7). Unlike [retry.Series], it counts no position twice, however slow the link is.
 type repair struct {
@@ -56,4 +56,4 @@ func Repairing(w *Watch, nodes []raftdef.NodeID, since time.Duration) bool {
 	return slices.ContainsFunc(nodes, advanced) && w.Led() && w.LedSince(w.Leader(), since)
 }
 
-func checksum(m *raftdef.InstallSnapshot) uint64 { return uint64(crc32.ChecksumIEEE(m.Data)) }
+func checksum(m *raftdef.InstallSnapshot) uint64 { return m.Offset<<32 | uint64(crc32.ChecksumIEEE(m.Data)) }

@@ -18,6 +18,7 @@ type shipping struct {
 // did not, a node that needs long for a snapshot would never have a whole one.
 func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	n := &p.w.nodes[to]
+	n.noteRepair(m, p.w.world.Now())
 	n.flights.clear() // what it is sent next begins anew
 	if most, size := from.Options.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
 		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})

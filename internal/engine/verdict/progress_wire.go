@@ -189,13 +189,7 @@ func (p *progress) newSlowBacklog() slowBacklog {
 
 func (b *slowBacklog) extend() {
 	p, r := b.p, b.p.r
-	if want := r.expect.liveness; want != nil && want.Within != 0 {
-		return
-	}
 	if !p.onWire() {
-		if r.Now() == p.begun+p.within && p.within < b.limit {
-			p.within += p.repairTime(p.nodes)
-		}
 		return
 	}
 	shortest := p.shortestLog()
@@ -215,16 +209,6 @@ func (b *slowBacklog) extend() {
 		p.within = needed
 		p.exempt(exemptBacklog)
 	}
-}
-
-// repairTime returns the time to add to a wait that is about to end, or 0 unless the repair of a node still advances.
-func (p *progress) repairTime(nodes []raftdef.NodeID) time.Duration {
-	step := slowBacklogRounds * p.round(nodes, p.latency(nodes))
-	if !observe.Repairing(p.r.watch, nodes, p.r.Now()-step) {
-		return 0
-	}
-	p.exempt(exemptBacklog)
-	return step
 }
 
 // searchNarrowed reports whether a node has rejected an earlier position of the same leader since the last call, or

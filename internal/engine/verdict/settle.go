@@ -15,6 +15,7 @@ func (p *progress) settle() bool {
 	p.begun, p.write = r.Now(), idleWrite{}
 	end := max(p.begun, r.play.World.HeldUp(all)) + r.startup() + progressRounds*round
 	last, applied := end+maxExtensions*progressRounds*round, r.applied()
+	backlog := p.newCatchUp(all)
 	// The clients' last requests must arrive before the cluster can be quiet.
 	for t := p.begun + 2*latency; t <= end; t += p.interval() {
 		if p.within = t - p.begun; !r.playUntil(t) {
@@ -33,9 +34,7 @@ func (p *progress) settle() bool {
 		if now := r.applied(); t > end-round && end < last && now > applied {
 			end, applied = end+round, now
 		}
-		if t+p.interval() > end && end < last {
-			end += p.repairTime(all)
-		}
+		end += backlog.extension(t+p.interval() > end)
 	}
 	if r.watch.Awaited() != raftdef.None {
 		if p.selectRunning(); p.obstacle() == "" {
