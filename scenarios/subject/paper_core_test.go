@@ -386,7 +386,8 @@ func (c *paperCore) Ready(out *subject.Ready[*paperMessage]) bool {
 		return false
 	}
 	out.Role, out.Leader, out.Term, out.Vote, out.Commit = c.role, c.leader, c.term, c.vote, c.commit
-	out.Snapshot, out.Entries, out.Committed = c.installed, c.between(c.written, c.last()), c.between(c.applied, c.commit)
+	out.Snapshot, out.Entries = c.installed, c.between(c.written, c.last())
+	out.Committed = c.between(c.applied, c.commit)
 	if m := c.committedMembers(); m.Since > c.applied {
 		out.Members = &m
 	}
