@@ -93,7 +93,7 @@ func TestElectionRuleNeedsAnOverdueTimer(t *testing.T) {
 
 func TestBandwidthIsBlamedOnlyIfItMatters(t *testing.T) {
 	large := strings.Replace(laggingFollower, "rate: 20/s", "rate: 20/s, value_size: 4KiB", 1)
-	f := scenariotest.Parse(t, large+"  - {at: 1500ms, network: {bandwidth: 1KiB/s, from: [n1, n2], to: n3}}\n"+
+	f := scenariotest.Parse(t, large+"  - {at: 1500ms, network: {bandwidth: 1B/s, from: [n1, n2], to: n3}}\n"+
 		"expect: {replicas: identical}")
 	x := f.Explain(1, scenarios.Options{})
 	require.Contains(t, x.Text(), "unlimited bandwidth: n3 catches up")
