@@ -92,6 +92,23 @@ func TestLeaderIsDeposedInBatch(t *testing.T) {
 	}
 }
 
+// n1 and n2 are a majority only in the configuration that n1 loses at the end of the batch.
+func TestLeaderCommitsByAConfigurationThatItsBatchTruncates(t *testing.T) {
+	for acknowledged, want := range []*failure.Kind{failure.CommitsBeyondLeader, nil} {
+		w := newCluster(t, 5, "refinement")
+		n := w.nodes
+		votesOnce(n)
+		n[1].configures(configuration(1, 2, 3))
+		batch := []*raftdef.Message{n[2].has(1, raftdef.Index(acknowledged)), n[4].tells(2, 1, 1, 0, 2)}
+		n[1].getsBatch(batch, 2, func(o *Observation) {
+			enters(2)(o)
+			n[1].puts(2, 2)
+			o.Commit, o.Configuration, o.ConfigurationIndex = 1, nil, 0
+		})
+		requireKind(t, want, w.c.Violation())
+	}
+}
+
 // As in Figure 8, an entry of term 1 is committed only in term 3, so a late append of term 2 may overwrite it.
 func TestEarlierLeaderOverwritesInBatch(t *testing.T) {
 	for term, want := range map[raftdef.Term]*failure.Kind{2: nil, 3: failure.CommittedDropped} {

@@ -131,6 +131,9 @@ func (c *Checker) inForce(s *step, i raftdef.Index, f func(*raftdef.Configuratio
 		// a candidate that uses the new configuration has the change, and therefore the entry.
 		return k > 0 && list[k].index > i && f(list[k-1].config) || f(list[k].config)
 	}
+	if s.ledBy != nil && f(s.ledBy) {
+		return true
+	}
 	for _, g := range s.n.countedBy(i, s.o.InForceWhenApplied) {
 		if f(g.config) {
 			return true

@@ -47,6 +47,9 @@ type step struct {
 	changes      int
 	unreadable   error
 	unreadableAt raftdef.Index
+	// ledBy is the configuration of a deposed leader that has just truncated it, or nil. Within one batch of inputs, it
+	// may have committed by that configuration first.
+	ledBy *raftdef.Configuration
 	// applied says that the node has applied another configuration than before, and otherwise is what others have applied at that index, if
 	// that is another: of a node that goes by configurations once it has applied them.
 	applied   bool
@@ -180,7 +183,11 @@ func (c *Checker) takeLog(s *step) {
 	if i < log.n {
 		s.fork, s.lost = i, *log.at(i)
 		log.cut(i)
+		latest := s.n.latest().config
 		s.rolledBack = s.n.rollBack(i)
+		if s.rolledBack && s.was.leads() && !s.boot {
+			s.ledBy = latest
+		}
 	}
 	match := c.checks(logMatching)
 	for k := range rest {
