@@ -224,7 +224,8 @@ func (n *node) Timer(t nodeenv.TimerID) {
 			n.halt(err)
 		}
 	case timerCampaign:
-		if n.now.Role != raftdef.Leader && n.members.votes(n.host.ID) { // no other node has an election timer
+		// Only a voter has an election timer, and a snapshot makes a node a voter only once it is durable.
+		if n.now.Role != raftdef.Leader && n.members.votes(n.host.ID) && n.Configuration().Voter(n.id) {
 			n.refused(n.id, "Campaign", n.core.Campaign())
 		}
 	}
