@@ -86,6 +86,13 @@ func TestAccountShowsANeededFaultOfALongTimeline(t *testing.T) {
 	require.NotContains(t, fmt.Sprint(untested.Lines), transfer, "only the removal shows that it matters")
 }
 
+func TestAccountOfATotalShowsEachOutageThatItNeeds(t *testing.T) {
+	text := ledByN1 + "- {during: 200ms..1500ms, crash: all}\n- {during: 2s..2700ms, pause: all}\n" +
+		`expect: {leaderless: "< 1950ms"}`
+	x := accountOf(t, parse(t, text), 1, scenarios.Options{})
+	require.Regexp(t, "(?s)n1 crashes.*n1 pauses", fmt.Sprint(x.Lines))
+}
+
 func TestAccountOfAStaleReadShowsItsPartition(t *testing.T) {
 	f, err := scenarios.Load("lease-beyond-bound")
 	require.NoError(t, err)

@@ -66,6 +66,11 @@ func addActions(f *finder, end int, needed []script.Entry) {
 	}
 }
 
+// needs reports whether an action is a round of an entry without which the run passes.
+func (v *Violation) needs(a recording.Action) bool {
+	return a.Entry != nil && slices.ContainsFunc(v.needed, func(e script.Entry) bool { return sameLine(&e, a.Entry) })
+}
+
 // sameLine reports whether two entries are equal, or rounds of one line. Generated entries have no position.
 func sameLine(a, b *script.Entry) bool {
 	return a.Action.Verb() == b.Action.Verb() && a.Position == b.Position &&
