@@ -106,8 +106,11 @@ func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
 		if w, _ := closed(Replica, m.Waits, now); w.Length > max(r.patience, s.Lag.Length) {
 			s.Lag = w
 		}
+		if m.furthest.Open && m.seenAt < now {
+			continue // it is out of service, or no longer a member
+		}
 		s.Worst.Behind.keepWorse(m.furthest.ofSeed(run.Seed))
-		if m.furthest.Open && m.seenAt == now {
+		if m.furthest.Open {
 			s.Worst.EndsBehind.keepWorse(r.lagOf(raftdef.NodeID(id), m.applied).ofSeed(run.Seed))
 		}
 	}

@@ -85,6 +85,9 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 			f.FirstLeader = length{Value: end, Open: true}.ofSeed(seed)
 		} else {
 			span := end + w.Leaderless - r.leaderless
+			if w.From > span/10 { // a share of the whole run would look better than it was
+				span -= w.From
+			}
 			f.Leaderless = length{Value: w.Leaderless, Of: span, Open: !led}.ofSeed(seed)
 		}
 	}

@@ -19,6 +19,8 @@ type member struct {
 	stuckSince time.Duration
 	// seenAt is the last sample that had the member.
 	seenAt time.Duration
+	// restartedUntil ends the time in which a restarted member may still wait to learn the commit index again.
+	restartedUntil time.Duration
 	// furthest is the sample at which it lacked the most entries. It is open until the member has caught up.
 	furthest Figure[uint64]
 }
@@ -109,13 +111,23 @@ func (r *Recorder) Member(id raftdef.NodeID, applied, commit raftdef.Index, link
 		m.Demand(now)
 		m.target, m.stuckSince = commit, now
 	}
-	if applied < r.due {
-		m.furthest.keepWorse(r.lagOf(id, applied))
+	if applied < m.applied {
+		m.restartedUntil = now + r.grace
 	}
-	if r.due > 0 {
-		m.furthest.Open = applied < r.due
+	if now >= m.restartedUntil {
+		r.noteLag(id, applied)
 	}
 	m.applied, m.seenAt = applied, now
+}
+
+func (r *Recorder) noteLag(id raftdef.NodeID, applied raftdef.Index) {
+	furthest := &r.members[id].furthest
+	if applied < r.due {
+		furthest.keepWorse(r.lagOf(id, applied))
+	}
+	if r.due > 0 {
+		furthest.Open = applied < r.due
+	}
 }
 
 // lagOf returns the committed entries that a member lacks in the latest sample.
@@ -124,8 +136,12 @@ func (r *Recorder) lagOf(id raftdef.NodeID, applied raftdef.Index) Figure[uint64
 	return Figure[uint64]{Value: uint64(behind), Of: uint64(r.commit), At: r.sampledAt, Name: id.String()}
 }
 
-// Absent adds a node to the latest sample that is no running member, or whose progress is unknown.
-func (r *Recorder) Absent(id raftdef.NodeID) {
+// Absent adds a node to the latest sample that is no running member, or whose progress is unknown. A stopped member
+// falls behind from the index that it had reached.
+func (r *Recorder) Absent(id raftdef.NodeID, stopped bool, reached raftdef.Index) {
 	m := &r.members[id]
+	if stopped {
+		r.noteLag(id, max(reached, m.applied))
+	}
 	m.Succeed(m.seenAt, r.patience)
 }

@@ -22,7 +22,7 @@ func (s *sampler) fire(now time.Duration) {
 	}
 }
 
-// SampleEvery has take called after an event of a node, at most once per period. nil ends that.
+// SampleEvery has take called after an event of a node, once per period and at each boot. nil ends that.
 func SampleEvery(w *Watch, period time.Duration, take func()) {
 	w.sampler = sampler{every: period, take: take}
 }

@@ -79,7 +79,7 @@ func TestOutcomesAndNotes(t *testing.T) {
 		"unreadable, asked":      {onlyWrites + "timeline: [{at: 1s, wipe: all}]\n" + asked, unsure, "no read was checked"},
 		"never answered":         {busy + lost + `expect: {latency: "< 2s"}`, fail, "never-served"},
 		"never answered, healed": {busy + lost + `expect: {abandoned: 0, liveness: core}`, fail, "never-served"},
-		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, ""},
+		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, "no quorum"},
 		"fault after the window": {busy + lost + `expect: {during: 1s..3s, downtime: "< 1s"}`, pass, "no quorum"},
 		"clipped":                {outage + `expect: {during: 1s..2s, failover: "< 500ms"}`, pass, "was clipped at 2s"},
 		"limit fills the window": {outage + `expect: {during: 1s..2s, failover: "< 1s"}`, fail, "failover"},

@@ -109,14 +109,15 @@ func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 }
 
 // expectsAnythingAfter reports whether an expectation beyond safety reaches past a time. A total of the whole
-// run does not, because the time before may account for it.
-func (r *Run) expectsAnythingAfter(t time.Duration) bool {
+// run does not, because the time before may account for it. A dead cluster takes more: the expectation must demand an
+// outage, or be about that time alone.
+func (r *Run) expectsAnythingAfter(t time.Duration, dead bool) bool {
 	return slices.ContainsFunc(r.absoluteWants(), func(want script.Want) bool {
 		if total, ok := want.(script.Counts); ok && total.To == 0 || want.Key() == string(script.FirstLeader) {
 			return false
 		}
-		_, to, ok := periodOf(want, r.uptime.end)
-		return ok && to > t
+		from, to, ok := periodOf(want, r.uptime.end)
+		return ok && to > t && (!dead || from >= t || demandsOutage(want))
 	})
 }
 
