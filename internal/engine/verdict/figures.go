@@ -31,7 +31,8 @@ func (r *Run) measuresFigures() bool {
 }
 
 // isFigure reports whether an unmet expectation is a count or a deadline. The others are the state at the end, a state
-// that must not occur, and a limit on further elections. An election that was overdue is no further one.
+// that must not occur, a limit on further elections, and a window in which nothing may commit. An election that was
+// overdue is no further one.
 func (r *Run) isFigure(k *failure.Kind, f *failure.Fields) bool {
 	switch k {
 	case failure.UnwantedLeader, failure.NotSteppedDown, failure.ForbiddenState, failure.EndsLeaderless,
@@ -39,7 +40,8 @@ func (r *Run) isFigure(k *failure.Kind, f *failure.Fields) bool {
 		return false
 	case failure.TooMany:
 		overdue := f.From > 0 && f.From == r.expect.leaderOverdue
-		return overdue || !counts(k, f, script.Elections, script.Terms, script.Candidacies, script.SplitVotes)
+		elections := counts(k, f, script.Elections, script.Terms, script.Candidacies, script.SplitVotes)
+		return overdue || !elections && !(f.Limit == 0 && counts(k, f, script.Commits))
 	case failure.TooFew, failure.TooLittleProgress, failure.TooManyTerms:
 		return true
 	}
@@ -61,13 +63,15 @@ func (r *Run) isStall(k *failure.Kind, f *failure.Fields) bool {
 }
 
 // repairsLog reports whether a leader is searching for a follower's last matching entry, or sending the rest. That may
-// take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends.
+// take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends. A follower
+// that has the committed entries and one of the current term holds up no commit, whatever its replies look like.
 func (r *Run) repairsLog() bool {
 	since := r.Now() - r.scenario.Cluster.ElectionTimeout.Max
 	return slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool {
 		wire, _ := r.watch.Wire(n.ID)
 		searched := wire.LowestRejected > 0 && wire.RejectedAt > since
-		return searched || observe.Repairing(r.watch, []raftdef.NodeID{n.ID}, since)
+		lacks := n.Seen.LastTerm < r.watch.Term || n.Seen.Commit < r.watch.Commit
+		return lacks && (searched || observe.Repairing(r.watch, []raftdef.NodeID{n.ID}, since))
 	})
 }
 

@@ -33,3 +33,20 @@ expect: {during: 7s..8s, commits: "> 0"}`))
 		require.Contains(t, strings.Join(r.NotJudged, "\n"), "but there were 0")
 	}
 }
+
+// Under load, a follower acknowledges one entry while it is writing the next. That is no repair, and excuses nothing.
+func TestWindowWithoutCommitsFailsWhileFollowersKeepUp(t *testing.T) {
+	file, err := scenarios.Parse("stall.yaml", []byte(`
+name: stall
+duration: 3s
+cluster: {nodes: 3, disk_sync: 20ms}
+clients: {count: 20, rate: 50/s, mix: {put: 100%}, timeout: 50ms}
+timeline:
+- {at: 0s, timeout: n1}
+- {during: 500ms..2500ms, cut: {from: [n2, n3], to: n1}}
+expect: {during: 1s..2s, commits: "> 0"}`))
+	require.NoError(t, err)
+	o := scenarios.Options{Subject: habits(0).stepped().Subject()}
+	verdict.MarkShipped(&o, verdict.Shipped{BuiltIn: true})
+	require.Equal(t, verdict.StallID, file.Run(1, o).ID)
+}
