@@ -62,15 +62,19 @@ func (r *Run) isStall(k *failure.Kind, f *failure.Fields) bool {
 	return offered && k == failure.TooLittleProgress && counts(k, f, script.Commits) && f.Count == 0 && !r.repairsLog()
 }
 
-// repairsLog reports whether a leader is searching for a follower's last matching entry, or sending the rest. That may
+// repairsLog reports whether the leader is searching for a follower's last matching entry, or sending the rest. That may
 // take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends. A follower
 // that has the committed entries and one of the current term holds up no commit, whatever its replies look like.
 func (r *Run) repairsLog() bool {
-	since := r.Now() - r.scenario.Cluster.ElectionTimeout.Max
+	leader := r.watch.Leader()
+	if leader == raftdef.None {
+		return false
+	}
+	since, term := r.Now()-r.scenario.Cluster.ElectionTimeout.Max, r.watch.Node(leader).Seen.Term
 	return slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool {
 		wire, _ := r.watch.Wire(n.ID)
 		searched := wire.LowestRejected > 0 && wire.RejectedAt > since
-		lacks := n.Seen.LastTerm < r.watch.Term || n.Seen.Commit < r.watch.Commit
+		lacks := n.Seen.Term == term && (n.Seen.LastTerm < term || n.Seen.LastIndex < r.watch.Commit)
 		return lacks && (searched || observe.Repairing(r.watch, []raftdef.NodeID{n.ID}, since))
 	})
 }

@@ -34,19 +34,24 @@ expect: {during: 7s..8s, commits: "> 0"}`))
 	}
 }
 
-// Under load, a follower acknowledges one entry while it is writing the next. That is no repair, and excuses nothing.
+// Under load, a follower acknowledges one entry while it is writing the next. That is no repair, and excuses nothing,
+// whether it follows the current leader or a deposed one.
 func TestWindowWithoutCommitsFailsWhileFollowersKeepUp(t *testing.T) {
-	file, err := scenarios.Parse("stall.yaml", []byte(`
+	for _, faults := range []string{
+		"{during: 900ms..2500ms, cut: {from: [n3, n4, n5], to: n1}}",
+		"{during: 500ms..2500ms, partition: [[n1, n2], rest]}, {at: 510ms, timeout: n3}, " +
+			"{during: 900ms..2500ms, cut: {from: n5, to: n3}}",
+	} {
+		file, err := scenarios.Parse("stall.yaml", []byte(`
 name: stall
 duration: 3s
-cluster: {nodes: 3, disk_sync: 20ms}
+cluster: {nodes: 5, disk_sync: 20ms}
 clients: {count: 20, rate: 50/s, mix: {put: 100%}, timeout: 50ms}
-timeline:
-- {at: 0s, timeout: n1}
-- {during: 500ms..2500ms, cut: {from: [n2, n3], to: n1}}
-expect: {during: 1s..2s, commits: "> 0"}`))
-	require.NoError(t, err)
-	o := scenarios.Options{Subject: habits(0).stepped().Subject()}
-	verdict.MarkShipped(&o, verdict.Shipped{BuiltIn: true})
-	require.Equal(t, verdict.StallID, file.Run(1, o).ID)
+timeline: [{at: 0s, timeout: n1}, `+faults+`]
+expect: {during: 1200ms..2s, commits: "> 0"}`))
+		require.NoError(t, err)
+		o := scenarios.Options{Subject: habits(0).stepped().Subject()}
+		verdict.MarkShipped(&o, verdict.Shipped{BuiltIn: true})
+		require.Equal(t, verdict.StallID, file.Run(1, o).ID, faults)
+	}
 }
