@@ -33,3 +33,4 @@ expect:
   - always: safety
   - during: 1s..2s
     commits: ">= 2"
+    subject: raftsim           # a leader that always checks its quorum steps down, because n2's syncs are so slow
