@@ -68,6 +68,8 @@ func Labels() Table {
 				"out of service if it is stopped, paused or wiped at the end."},
 			{"given up, answered, refused", "The requests that a client abandoned, those that got a response, and the " +
 				"writes that the store rejected."},
+			{"measured", "A count or a deadline of a built-in file that another Raft has missed, with its value. It " +
+				"fails nothing."},
 			{"outage", "The cluster did not work, and the scenario does not expect that, so the result is incomplete."},
 			{"seeds, continue", "The seeds that a campaign has run, and the command that runs the next ones."},
 			{"generator, fuzz-aimed, fuzz-random, fuzz-priority, fuzz-timeouts, fuzz-walks", "In place of a scenario, " +

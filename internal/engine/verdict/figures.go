@@ -62,9 +62,9 @@ func (r *Run) isStall(k *failure.Kind, f *failure.Fields) bool {
 	return offered && k == failure.TooLittleProgress && counts(k, f, script.Commits) && f.Count == 0 && !r.repairsLog()
 }
 
-// repairsLog reports whether the leader is searching for a follower's last matching entry, or sending the rest. That may
-// take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends. A follower
-// that has the committed entries and one of the current term holds up no commit, whatever its replies look like.
+// repairsLog reports whether the leader is searching for a follower's last matching entry, or sending the rest. That
+// may take a heartbeat per entry (Raft paper §5.3), and the check of progress fails a repair that never ends. A
+// follower that has the committed entries and one of the current term holds up no commit.
 func (r *Run) repairsLog() bool {
 	leader := r.watch.Leader()
 	if leader == raftdef.None {
