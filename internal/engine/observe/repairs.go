@@ -56,4 +56,6 @@ func Repairing(w *Watch, nodes []raftdef.NodeID, since time.Duration) bool {
 	return slices.ContainsFunc(nodes, advanced) && w.Led() && w.LedSince(w.Leader(), since)
 }
 
-func checksum(m *raftdef.InstallSnapshot) uint64 { return m.Offset<<32 | uint64(crc32.ChecksumIEEE(m.Data)) }
+func checksum(m *raftdef.InstallSnapshot) uint64 {
+	return m.Offset<<32 | uint64(crc32.ChecksumIEEE(m.Data))
+}

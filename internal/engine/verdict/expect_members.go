@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
@@ -45,6 +46,14 @@ const exemptMembersAnswered exemption = "members-as-answered"
 
 // changedMembers reports whether the timeline has asked for a join or a removal.
 func (r *Run) changedMembers() bool { return r.play.TookEffect("join") || r.play.TookEffect("remove") }
+
+// changedMembersSince reports whether a join or a removal has started at a time or later.
+func (r *Run) changedMembersSince(t time.Duration) bool {
+	return slices.ContainsFunc(r.play.Started(), func(s timeline.Started) bool {
+		verb := r.scenario.Timeline[s.Entry].Action.Verb()
+		return s.At >= t && (verb == "join" || verb == "remove")
+	})
+}
 
 func idsOf(members []raftdef.Member) (ids []raftdef.NodeID) {
 	for _, m := range members {

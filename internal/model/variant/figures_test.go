@@ -29,6 +29,8 @@ func TestFiguresAreMeasurementsForAnotherRaft(t *testing.T) {
 		{`expect: {elections: "> 99"}`, "expected elections > 99, but there w"},
 		{"expect: {by: 10ms, leader: elected}", "expected a leader by 10ms, but "},
 		{"timeline: [{at: 1500ms, remove: n3}], expect: {by: 1s, members: [n1, n2]}", "expected members"},
+		{"timeline: [{at: 500ms, remove: n3}], expect: {by: 501ms, members: [n1, n2]}", "expected members"},
+		{"timeline: [{at: 1500ms, remove: n2}], expect: {by: 1s, members: [n1, n2]}", "expected members"},
 		{"expect: {by: 1s, members: [n1, n2]}", ""},
 		{"expect: {during: 1s..2s, commits: 0}", ""},
 		{`expect: {first_leader: "< 1ms"}`, "expected first_leader < 1ms, but "},
