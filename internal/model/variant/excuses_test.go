@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
@@ -101,6 +102,10 @@ func TestOnlyADepartureRelaxesStatesAndEvidence(t *testing.T) {
 		require.Equal(t, c.required, f.Run(1, scenarios.Options{}).Obligations.Has(required))
 		runner := assess.NewRunner(assess.Request{Tests: []assess.Test{{File: f}}})
 		require.NoError(t, runner.Run(t.Context()))
-		require.Equal(t, c.required, len(runner.Unreached()) > 0)
+		require.Empty(t, runner.Unreached(), "a built-in file's state fails no Raft")
+		gaps := runner.Gaps().In(triage.ShortView).Of(triage.StateGap)
+		require.Len(t, gaps, 1)
+		require.Contains(t, gaps[0].String(), `no seed reached "leader-crashed"`, "CI's step exercised looks for this")
+		require.Equal(t, obligation.Pass, runner.Decide().Outcome)
 	}
 }
