@@ -57,7 +57,7 @@ func (r *Runner) Gaps() triage.Gaps {
 	}
 	r.addPartialTests(&l)
 	r.addCode(&l)
-	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
+	return slices.Concat(all.CounterGaps(), l.Gaps, minorChecks, all.ExemptionGaps())
 }
 
 // AdapterGaps lists the behavior of real hosts that a stepped core's adapter or a server file has left out.
@@ -86,7 +86,7 @@ func GapsOfCampaign(all *triage.Account) triage.Gaps { return WithChecks(all.Ste
 func WithChecks(steps triage.Gaps, all *triage.Account) triage.Gaps {
 	l := gapList{slices.Clip(steps)}
 	minorChecks := l.addChecks(all, !all.Generated)
-	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
+	return slices.Concat(all.CounterGaps(), l.Gaps, minorChecks, all.ExemptionGaps())
 }
 
 func (r *Row) mayHaveClients() bool {

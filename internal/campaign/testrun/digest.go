@@ -24,6 +24,8 @@ type Digest struct {
 	skipped   int
 	// budgets lists the tests with a changed budget. They are no failures of the Raft, and skip no other test.
 	budgets []string
+	// Totals sums up a variant's counters over all tests.
+	Totals triage.Account
 }
 
 // If the first failure names no bug, the search for one that does ends after this many failed tests or further runs.
@@ -77,7 +79,10 @@ func (d *Digest) namedBugIn(test string) bool {
 }
 
 // count records the runs of a test, before its failures are added.
-func (d *Digest) count(runs uint64) {
+func (d *Digest) count(runs uint64, counters map[string]uint64) {
+	if d != nil {
+		d.Totals.Merge(&triage.Account{Counters: counters})
+	}
 	if !d.Empty() {
 		d.laterRuns += runs
 	}

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -28,6 +29,8 @@ type Account struct {
 	BuiltIn bool `json:"-"`
 	// Variant is that of the runs' results.
 	Variant string `json:"variant,omitempty"`
+	// Counters holds the total of each of the variant's counters.
+	Counters map[string]uint64 `json:"counters,omitempty"`
 	// Endings has the checks that a failure has ended in some run.
 	Endings map[string]Ending `json:"endings,omitempty"`
 	// Warned counts the runs by warning.
@@ -59,6 +62,9 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 		})
 	}
 	a.Variant = cmp.Or(a.Variant, r.Variant)
+	for _, c := range r.Counters {
+		addTo(&a.Counters, c.Name, c.Value)
+	}
 	a.addMachine(r.Machine)
 	a.addAvailability(r, plan)
 	passed := r.Verdict == scenarios.Pass || r.Verdict == KnownFailure
@@ -66,27 +72,30 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 	a.Tally.Add(plan, r.Seed, passed)
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
-			a.warn(line, 1)
+			addTo(&a.Warned, line, 1)
 		}
 	}
 }
 
-func (a *Account) warn(line string, runs uint64) {
-	if a.Warned == nil {
-		a.Warned = map[string]uint64{}
+func addTo(totals *map[string]uint64, key string, n uint64) {
+	if *totals == nil {
+		*totals = map[string]uint64{}
 	}
-	a.Warned[line] += runs
+	(*totals)[key] += n
 }
 
 // Merge adds the runs of another account.
 func (a *Account) Merge(other *Account) {
 	a.Variant = cmp.Or(a.Variant, other.Variant)
+	for _, name := range slices.Sorted(maps.Keys(other.Counters)) {
+		addTo(&a.Counters, name, other.Counters[name])
+	}
 	a.addMachine(other.Machine)
 	a.Availability.Merge(&other.Availability)
 	a.Tally.Merge(&other.Tally)
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {
-		a.warn(line, other.Warned[line])
+		addTo(&a.Warned, line, other.Warned[line])
 	}
 	for _, check := range slices.Sorted(maps.Keys(other.Endings)) {
 		a.addEnding(check, other.Endings[check])
@@ -165,12 +174,34 @@ func (a *Account) Checked() (checked []string) {
 	return checked
 }
 
-// VariantLines returns the line that names the subject's declaration, if it has one.
-func (a *Account) VariantLines() []string {
-	if a.Variant == "" {
-		return nil
+// VariantLines names the subject's declaration, if it has one, and gives the totals of its counters.
+func (a *Account) VariantLines() (lines []string) {
+	if a.Variant != "" {
+		lines = append(lines, "variant: "+a.Variant)
 	}
-	return []string{"variant: " + a.Variant}
+	if len(a.Counters) > 0 {
+		lines = append(lines, "counters: "+a.CounterTotals())
+	}
+	return lines
+}
+
+// CounterTotals lists the variant's counters with their totals.
+func (a *Account) CounterTotals() string {
+	var totals []string
+	for _, name := range slices.Sorted(maps.Keys(a.Counters)) {
+		totals = append(totals, name+" "+phrase.Grouped(a.Counters[name]))
+	}
+	return strings.Join(totals, ", ")
+}
+
+// CounterGaps lists the counters that stayed 0, so that the runs do not show that their feature works.
+func (a *Account) CounterGaps() (all Gaps) {
+	for _, name := range slices.Sorted(maps.Keys(a.Counters)) {
+		if a.Counters[name] == 0 {
+			all = append(all, NewGap(StepGap, "counter "+name, "it stayed 0", "run a scenario that uses its feature"))
+		}
+	}
+	return all
 }
 
 // Summary names the checks that were made and counts the rest. It returns "" if nothing was left out.

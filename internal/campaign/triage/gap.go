@@ -128,5 +128,5 @@ func (all Gaps) Lines() (lines []string) {
 
 // Gaps lists everything that some run has not shown.
 func (a *Account) Gaps() Gaps {
-	return slices.Concat(a.StepGaps(nil), a.CheckGaps(), a.ExemptionGaps())
+	return slices.Concat(a.CounterGaps(), a.StepGaps(nil), a.CheckGaps(), a.ExemptionGaps())
 }

@@ -22,7 +22,8 @@ import (
 func (t *Table) printDetailedGaps(s console.Streams, gaps triage.Gaps) {
 	for _, g := range gaps.In(triage.DetailedView) {
 		switch {
-		case g.Kind == triage.StateGap, g.Kind == triage.MeasurementGap: // its text has the file
+		case g.Kind == triage.StateGap, g.Kind == triage.MeasurementGap, // its text has the file
+			g.Kind == triage.StepGap && g.Scenario == "":
 			s.Sayf("%v\n", g)
 		case g.Kind == triage.StepGap && g.Action == "", g.Kind == triage.TestGap && !t.hasLine(g.Scenario):
 			s.Sayf("%s: %v\n", g.Scenario, g)
