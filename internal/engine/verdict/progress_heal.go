@@ -92,6 +92,10 @@ func (p *progress) choose(all bool) bool {
 		}
 		p.exempt(exemptAllHealed)
 	}
+	if len(lost) == 0 {
+		p.giveUp(exemptNoQuorum, "the voters are no quorum of every running member's configuration")
+		return false
+	}
 	p.giveUp(exemptDataLost, fmt.Sprintf("no quorum of %v has its data: the disk of %s was erased or is damaged",
 		r.watch.Members.Configuration, failure.List(lost)))
 	return false

@@ -120,6 +120,8 @@ func TestExemptionsAreNamed(t *testing.T) {
 	const liveness = "\nexpect: {liveness: core}"
 	for _, test := range []struct{ name, text string }{
 		{"no-quorum", "timeline: [{at: 1s, crash: [n1, n2]}]"},
+		{"no-quorum", "cluster: {nodes: 1}\ntimeline: [{at: 0s, join: {nodes: n2, as: learner}}, " +
+			"{at: 1s, cut: {from: rest, to: n2}}, {at: 1s, join: {nodes: n3, instead_of: n1}}]" + liveness},
 		{"fault-in-effect", "timeline: [{at: 1s, partition: [[n1], [n2], [n3]]}]"},
 		{"fault-in-effect", "timeline: [{at: 1s, cut: {from: all, to: all, messages: [AppendEntries]}}]"},
 		{"fault-in-effect", "timeline: [{at: 1s, cut: {from: clients, to: all}}]"},
