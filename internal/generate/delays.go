@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/internal/model/script"
@@ -26,10 +27,34 @@ func (w *world) hold(d dice) {
 	w.add(d.window(w.s.Duration, 1500*time.Millisecond), h)
 }
 
-// kinds are those of which one alone may wait.
-var kinds = []raftdef.MessageKind{
-	raftdef.MsgAppendEntries, raftdef.MsgAppendReply, raftdef.MsgRequestVote, raftdef.MsgVoteReply, raftdef.MsgRequestPreVote, raftdef.MsgPreVoteReply,
-	raftdef.MsgReadIndex, raftdef.MsgReadIndexReply, raftdef.MsgInstallSnapshot, raftdef.MsgInstallReply,
+// messageKinds returns every kind of message in order. The kinds that a variant has added come last.
+func messageKinds() (all []raftdef.MessageKind) {
+	for k := raftdef.MsgRequestVote; k.Valid(); k++ {
+		all = append(all, k)
+	}
+	return all
+}
+
+// kinds lists the messages that [world.hold] delays alone: all but TimeoutNow, which [world.tooLate] delays during a
+// transfer. Their order decides the scenarios of saved seeds.
+var kinds = slices.Concat(replication, slices.DeleteFunc(messageKinds(), func(k raftdef.MessageKind) bool {
+	return k == raftdef.MsgTimeoutNow || slices.Contains(replication, k)
+}))
+
+func holdAll(kind raftdef.MessageKind) script.Hold {
+	return script.Hold{From: all, To: all, Messages: []string{kind.String()}}
+}
+
+// withLateMessages may delay each added kind of message for much of a scenario, because no generator aims at them.
+func withLateMessages(s *script.Scenario, seed uint64, added []raftdef.MessageKind) *script.Scenario {
+	w := &world{seed: seed, kind: "late messages", s: s}
+	for _, kind := range added {
+		if d := w.roll(kind.String()); s.Cluster.Nodes > 1 && d.chance(30) {
+			w.add(script.Trigger{Kind: script.During, To: d.time(s.Duration/4, s.Duration)}, holdAll(kind))
+			finish(s)
+		}
+	}
+	return s
 }
 
 // tooLate has a successor hear that it is to stand for election once its leader has given that up and leads on, while nothing reaches

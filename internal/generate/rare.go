@@ -188,11 +188,16 @@ func (w *world) recoveryDeadline(dice) {
 	setLiveness(w.s, script.Liveness{Within: 200 * w.s.Cluster.ElectionTimeout.Max})
 }
 
+func isLiveness(e script.Expectation) bool {
+	_, ok := e.Want.(script.Liveness)
+	return ok
+}
+
 func setLiveness(s *script.Scenario, want script.Liveness) {
-	for i := range s.Expect {
-		if _, ok := s.Expect[i].Want.(script.Liveness); ok {
-			s.Expect[i].Want = want
-		}
+	if i := slices.IndexFunc(s.Expect, isLiveness); i >= 0 {
+		s.Expect[i].Want = want
+	} else if s.Origin == "fuzz" { // see [smallCluster]; Raft itself does not require an idle cluster to converge
+		s.Expect = append(s.Expect, script.Expectation{Want: want})
 	}
 }
 

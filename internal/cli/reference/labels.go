@@ -75,6 +75,8 @@ func Labels() Table {
 			{"generator, fuzz-aimed, fuzz-random, fuzz-priority, fuzz-timeouts, fuzz-walks", "In place of a scenario, " +
 				"the name fuzz-STRATEGY stands for the scenario that this strategy generates from the seed. The default " +
 				"strategy's generator is fuzz."},
+			{"fuzz-batches", "The scenarios of fuzz, in which the built-in Raft logs and batches its inputs, as in raftd."},
+			{"counters", "The total of each counter that a variant declares. One that stayed 0 is listed as not tested."},
 			{"fuzz-around, fuzz-deadlines", "Before a scenario's name, the variation of it that fuzz SCENARIO generates " +
 				"from the seed, without or with --deadlines."},
 			{"fuzz-timeouts-on, fuzz-walks-on", "Before a scenario's name, a timeout schedule or a walk on its cluster."},

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"raftsim/internal/failure"
+	"raftsim/internal/util/private"
 	"raftsim/raft/raftdef"
 )
 
@@ -42,7 +43,7 @@ type snapshotted interface{ LatestSnapshot() raftdef.Index }
 // compacts judges a node once the run is over: its log holds no more of what its snapshot stands for than the cluster has it keep.
 func (p *promises) compacts(n *Node) {
 	r, ok := p.w.world.Process(n.ID).(snapshotted)
-	if !ok {
+	if inBatch := private.In[bool](r); !ok || inBatch { // a node compacts at the end of its batch
 		return
 	}
 	latest, keep := r.LatestSnapshot(), n.mostKept
