@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,9 +19,45 @@ type change struct {
 }
 
 // Apply returns the mutated files of the checkout at root, keyed by relative path, without writing them. It fails
-// unless each edit matches exactly once.
+// unless each edit matches exactly once: in its file, or failing that in its package.
 func (m *Mutant) Apply(root string) (map[string][]byte, error) {
 	return m.apply(root, func(e *Edit) string { return e.New })
+}
+
+// Locate returns an edit's file and its text. That is the named file if it has the original lines, or else the other
+// non-test file of its package that has them. Missing or ambiguous lines are an error.
+func Locate(root string, m *Mutant, e *Edit) (file, source string, err error) {
+	tree := os.DirFS(filepath.Clean(root))
+	siblings, err := fs.Glob(tree, path.Join(path.Dir(e.File), "[^._]*.go"))
+	if err != nil {
+		return "", "", fmt.Errorf("mutant %s: %w", m.Name, err)
+	}
+	siblings = slices.DeleteFunc(siblings, func(name string) bool { return strings.HasSuffix(name, "_test.go") })
+	var found []string // the file of each match
+	missing := "the original lines were not found"
+	for _, name := range append([]string{e.File}, siblings...) {
+		text, err := fs.ReadFile(tree, name)
+		if errors.Is(err, fs.ErrNotExist) && name == e.File {
+			missing = "no such file, and " + missing
+		} else if err != nil {
+			return "", "", fmt.Errorf("mutant %s: %w", m.Name, err)
+		}
+		for range places(string(text), e.Old) {
+			found, source = append(found, name), string(text)
+		}
+		if slices.Contains(found, e.File) {
+			break
+		}
+	}
+	switch n := len(found); n {
+	case 0:
+		return "", "", m.stale(e, missing+" in its package")
+	case 1:
+		return found[0], source, nil
+	default:
+		files := strings.Join(slices.Compact(found), ", ")
+		return "", "", m.stale(e, fmt.Sprintf("the original lines occur %d times in %s; add context lines", n, files))
+	}
 }
 
 // apply puts what comes says of an edit in the place of its old lines.
@@ -29,25 +66,12 @@ func (m *Mutant) apply(root string, comes func(*Edit) string) (map[string][]byte
 	source := map[string]string{}
 	for k := range m.Edits {
 		e := &m.Edits[k]
-		if _, read := source[e.File]; !read {
-			text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(e.File)))
-			if errors.Is(err, fs.ErrNotExist) {
-				return nil, m.stale(e, "no such file")
-			}
-			if err != nil {
-				return nil, fmt.Errorf("mutant %s: %w", m.Name, err)
-			}
-			source[e.File] = string(text)
+		file, text, err := Locate(root, m, e)
+		if err != nil {
+			return nil, err
 		}
-		at := places(source[e.File], e.Old)
-		switch len(at) {
-		case 0:
-			return nil, m.stale(e, "the original lines were not found")
-		case 1:
-			byFile[e.File] = append(byFile[e.File], change{e, at[0]})
-		default:
-			return nil, m.stale(e, fmt.Sprintf("the original lines occur %d times; add context lines", len(at)))
-		}
+		source[file] = text
+		byFile[file] = append(byFile[file], change{e, places(text, e.Old)[0]})
 	}
 	mutated := map[string][]byte{}
 	for file, changes := range byFile {

@@ -1,7 +1,6 @@
 package mutation_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -19,14 +18,21 @@ func TestShippedMutantsApply(t *testing.T) {
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	var stale []error
 	for _, m := range all {
-		_, err := m.Apply(c.Root)
-		stale = append(stale, err)
 		require.Equal(t, m.Name, m.Argument)
 	}
-	require.NoError(t, errors.Join(stale...))
+	for _, m := range slices.Concat(all, unmended(t, c)) {
+		checkApplies(t, c, m)
+	}
 	require.True(t, slices.ContainsFunc(all, func(m *mutation.Mutant) bool { return m.Name == canary }))
+}
+
+// checkApplies runs a subtest that a stale mutant fails in CI, and skips elsewhere.
+func checkApplies(t *testing.T, c *mutation.Checkout, m *mutation.Mutant) {
+	t.Run(m.Name, func(t *testing.T) {
+		_, err := m.Apply(c.Root)
+		tier.FailFrom(t, tier.CI, err)
+	})
 }
 
 func TestShippedMutantsCompile(t *testing.T) {

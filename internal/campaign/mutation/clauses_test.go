@@ -42,8 +42,7 @@ func findClauseMutant(t *testing.T, c *mutation.Checkout, b clause.Breach) *muta
 func TestClauseMutantsApply(t *testing.T) {
 	c, listed := open(t), clauseMutants()
 	for _, b := range listed {
-		_, err := findClauseMutant(t, c, b).Apply(c.Root)
-		require.NoError(t, err)
+		checkApplies(t, c, findClauseMutant(t, c, b))
 	}
 	files, err := mutation.Dir(filepath.Join(c.Root, mutation.Folder, "clauses"))
 	require.NoError(t, err)

@@ -25,7 +25,8 @@
 //
 // Header values continue on indented lines, and # starts a comment. Patch lines start with a space (context), a minus
 // (removed) or a plus (added); an empty line is context. The context and removed lines must match the file exactly
-// once. @@ starts another edit in the same file, and --- starts another file.
+// once, or if the file lacks them, the rest of its package. @@ starts another edit in the same file, and --- starts
+// another file.
 //
 // # Builds
 //

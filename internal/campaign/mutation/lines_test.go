@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 func TestLinesThatStayKeepTheirNumbers(t *testing.T) {
@@ -49,12 +51,14 @@ func TestShippedMutantsAreInPlace(t *testing.T) {
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	for _, m := range all {
-		files, err := m.inPlace(c.Root)
-		require.NoError(t, err)
-		for file, text := range files {
-			was, err := os.ReadFile(filepath.Join(c.Root, filepath.FromSlash(file)))
-			require.NoError(t, err)
-			require.Equal(t, bytes.Count(was, []byte("\n")), bytes.Count(text, []byte("\n")), "%s: %s", m.Name, file)
-		}
+		t.Run(m.Name, func(t *testing.T) {
+			files, err := m.inPlace(c.Root)
+			tier.FailFrom(t, tier.CI, err)
+			for file, text := range files {
+				was, err := os.ReadFile(filepath.Join(c.Root, filepath.FromSlash(file)))
+				require.NoError(t, err)
+				require.Equal(t, bytes.Count(was, []byte("\n")), bytes.Count(text, []byte("\n")), file)
+			}
+		})
 	}
 }

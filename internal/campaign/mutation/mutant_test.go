@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 
@@ -108,8 +109,8 @@ func TestAMutantAppliesWhereItsLinesStandOnce(t *testing.T) {
 		"--- a.go\n-five\n":                      "mutant x no longer applies: a.go, edit at x.mutant:5: the original lines",
 		"--- a.go\n-ne\n":                        "the original lines were not found", // not a whole line
 		"--- a.go\n-one\n-two\n-three\n":         "the original lines were not found",
-		"--- a.go\n-three\n":                     "the original lines occur 2 times; add context lines",
-		"--- b.go\n-one\n":                       "b.go, edit at x.mutant:5: no such file",
+		"--- a.go\n-three\n":                     "the original lines occur 2 times in a.go; add context lines",
+		"--- b.go\n-five\n":                      "b.go, edit at x.mutant:5: no such file",
 		"--- a.go\n-one\n two\n@@\n-two\n+zwo\n": "two edits overlap; merge them",
 	} {
 		_, err := apply(edits)
@@ -118,4 +119,38 @@ func TestAMutantAppliesWhereItsLinesStandOnce(t *testing.T) {
 	kept, err := os.ReadFile(filepath.Join(root, "a.go"))
 	require.NoError(t, err)
 	require.Equal(t, "one\ntwo\n\tone\nthree\nfour\nthree\n", string(kept), "the sources are left alone")
+}
+
+func TestMutantFindsMovedLinesInItsPackage(t *testing.T) {
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{
+		"p/a.go":      {Data: []byte("stays\n")},
+		"p/b.go":      {Data: []byte("stays\nmoved\ntwice\n")},
+		"p/c.go":      {Data: []byte("twice\n")},
+		"p/c_test.go": {Data: []byte("moved\noutside\n")},
+		"p/sub/d.go":  {Data: []byte("moved\noutside\n")},
+	}))
+	apply := func(edits string) (map[string][]byte, error) {
+		m, err := mutation.Parse("x.mutant", []byte(head+edits))
+		require.NoError(t, err)
+		return m.Apply(root)
+	}
+	for edits, want := range map[string]map[string][]byte{
+		"--- p/a.go\n-stays\n+x\n@@\n-moved\n":     {"p/a.go": []byte("x\n"), "p/b.go": []byte("stays\ntwice\n")},
+		"--- p/gone.go\n-moved\n":                  {"p/b.go": []byte("stays\ntwice\n")},
+		"--- p/a.go\n-moved\n--- p/b.go\n-twice\n": {"p/b.go": []byte("stays\n")},
+	} {
+		got, err := apply(edits)
+		require.NoError(t, err, edits)
+		require.Equal(t, want, got, edits)
+	}
+	for edits, want := range map[string]string{
+		"--- p/a.go\n-twice\n":                     "the original lines occur 2 times in p/b.go, p/c.go",
+		"--- p/a.go\n-outside\n":                   "the original lines were not found in its package",
+		"--- gone/a.go\n-moved\n":                  "no such file",
+		"--- p/a.go\n-moved\n--- p/b.go\n-moved\n": "two edits overlap",
+	} {
+		_, err := apply(edits)
+		require.ErrorContains(t, err, want, edits)
+	}
 }

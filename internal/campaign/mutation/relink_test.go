@@ -98,10 +98,15 @@ func TestAMutantThatAltersWhatOthersSeeIsBuiltAsAWhole(t *testing.T) {
 	require.Contains(t, played(t, w, raftsim), `"verdict":"pass"`)
 }
 
+// commentOnly applies whatever the code of the built-in Raft is.
+var commentOnly = &Mutant{Name: "comment", Edits: []Edit{
+	{File: "raft/variant.go", Old: "package raft\n", New: "package raft // mutated\n"},
+}}
+
 func TestUnusualFlagsAreLeftToTheGoTool(t *testing.T) {
 	for _, flags := range []string{"-race", "-mod=mod -ldflags=-w", "-buildmode=pie"} {
 		t.Setenv("GOFLAGS", flags)
-		w := atWork(t, shipped(t, "commit-goes-back"))
+		w := atWork(t, commentOnly)
 		require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "cannot relink with")
 	}
 }
@@ -111,5 +116,5 @@ func TestFlagsOfGoTestAllowRelinking(t *testing.T) {
 		t.Skip("only Linux programs are relinked")
 	}
 	t.Setenv("GOFLAGS", "-count=1 -timeout=1h --short -shuffle=on")
-	require.NoError(t, atWork(t, shipped(t, "commit-goes-back")).usual(t.Context()))
+	require.NoError(t, atWork(t, commentOnly).usual(t.Context()))
 }

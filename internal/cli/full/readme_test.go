@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -173,13 +174,17 @@ func TestFigure2TableNamesExistingFunctions(t *testing.T) {
 	require.NoError(t, err)
 	rows := regexp.MustCompile("(?m)\\| `([\\w`, ]+)` \\| `(\\S+\\.go)` \\|$").FindAllStringSubmatch(string(page), -1)
 	require.Greater(t, len(rows), 20)
+	var stale []error
 	for _, row := range rows {
 		source, err := os.ReadFile(filepath.Join("../../../raft", row[2]))
-		require.NoError(t, err)
+		stale = append(stale, err)
 		for name := range strings.SplitSeq(row[1], "`, `") {
-			require.True(t, bytes.Contains(source, []byte(") "+name+"(")), "raft/%s has no method %s", row[2], name)
+			if !bytes.Contains(source, []byte(") "+name+"(")) {
+				stale = append(stale, fmt.Errorf("docs/built-in-raft.md: raft/%s has no method %s", row[2], name))
+			}
 		}
 	}
+	tier.FailFrom(t, tier.CI, errors.Join(stale...))
 }
 
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)

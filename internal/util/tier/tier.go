@@ -61,6 +61,17 @@ func Require(tb testing.TB, t Tier) {
 	}
 }
 
+// FailFrom fails the test with a non-nil err if this run includes a tier, and skips it with err otherwise. It is for
+// files that quote the built-in Raft's source, such as mutants, which a correct edit can make stale.
+func FailFrom(tb testing.TB, t Tier, err error) {
+	tb.Helper()
+	if err != nil && Includes(tb, t) {
+		tb.Fatal(err)
+	} else if err != nil {
+		tb.Skipf("%v (fails with %s=%s)", err, Variable, t)
+	}
+}
+
 // SkipMessage is the reason that Require gives for skipping a test of this tier.
 func (t Tier) SkipMessage() string {
 	if t <= Default {

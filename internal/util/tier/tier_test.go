@@ -1,6 +1,7 @@
 package tier_test
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,8 +18,9 @@ type recorder struct {
 	skipped, failed bool
 }
 
-func (r *recorder) Skip(...any)  { r.skipped = true }
-func (r *recorder) Fatal(...any) { r.failed = true }
+func (r *recorder) Skip(...any)          { r.skipped = true }
+func (r *recorder) Skipf(string, ...any) { r.skipped = true }
+func (r *recorder) Fatal(...any)         { r.failed = true }
 
 func TestRequireSkipsOnlyHigherTiers(t *testing.T) {
 	for value, want := range map[string][]tier.Tier{"": {tier.CI, tier.All}, "ci": {tier.All}, "all": nil} {
@@ -36,6 +38,18 @@ func TestRequireSkipsOnlyHigherTiers(t *testing.T) {
 			want = []tier.Tier{tier.Default, tier.CI, tier.All}
 		}
 		require.Equal(t, want, skipped, value)
+	}
+}
+
+func TestFailFromSkipsBelowItsTier(t *testing.T) {
+	for value, fails := range map[string]bool{"": false, "ci": !testing.Short(), "all": !testing.Short()} {
+		t.Setenv(tier.Variable, value)
+		r := recorder{TB: t}
+		tier.FailFrom(&r, tier.CI, nil)
+		require.False(t, r.skipped || r.failed, value)
+		tier.FailFrom(&r, tier.CI, errors.New("stale"))
+		require.Equal(t, fails, r.failed, value)
+		require.Equal(t, !fails, r.skipped, value)
 	}
 }
 

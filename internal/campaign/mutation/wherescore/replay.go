@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,14 +104,19 @@ func storedRun(name string) (scenarios.File, uint64, error) {
 // editedLines returns the lines that a mutant adds or changes, numbered as in the mutated file. A deletion counts as
 // the line that takes its place.
 func editedLines(root string, m *mutation.Mutant) (lines []source.Line, err error) {
-	for _, e := range m.Edits {
-		text, err := os.ReadFile(path.Join(root, e.File))
+	edits, texts := slices.Clone(m.Edits), map[string]string{}
+	for k := range edits {
+		file, text, err := mutation.Locate(root, m, &edits[k])
 		if err != nil {
 			return nil, err
 		}
-		offset := func(e mutation.Edit) int { return strings.Index("\n"+string(text), "\n"+e.Old) }
-		first := 1 + strings.Count(string(text[:offset(e)]), "\n")
-		for _, other := range m.Edits {
+		edits[k].File, texts[file] = file, text
+	}
+	for _, e := range edits {
+		text := texts[e.File]
+		offset := func(e mutation.Edit) int { return strings.Index("\n"+text, "\n"+e.Old) }
+		first := 1 + strings.Count(text[:offset(e)], "\n")
+		for _, other := range edits {
 			if other.File == e.File && offset(other) < offset(e) {
 				first += strings.Count(other.New, "\n") - strings.Count(other.Old, "\n")
 			}
