@@ -1,6 +1,10 @@
 package sweep
 
-import "math"
+import (
+	"cmp"
+	"math"
+	"strings"
+)
 
 // compared reports whether some combination has enough pairs to compare the metric.
 func (ch chart) compared() bool {
@@ -10,6 +14,16 @@ func (ch chart) compared() bool {
 		}
 	}
 	return false
+}
+
+// settings names a combination by its short keys and their values, such as "pre_vote=false".
+func (ch chart) settings(combination int) string {
+	c := ch.Combinations[combination]
+	var pairs []string
+	for _, s := range c.Settings {
+		pairs = append(pairs, shortKey(s.Key)+"="+s.Value)
+	}
+	return cmp.Or(strings.Join(pairs, ", "), c.Title())
 }
 
 // differences has a row for each further combination, with its mean and any interval on an axis whose middle is 0.
@@ -24,7 +38,7 @@ func (ch chart) differences() string {
 	x := newScale(0, reach, middle, chartWidth-plotLeft)
 	end := x.ticks[len(x.ticks)-1]
 	var c canvas
-	c.heading(ch.title, ch.subject+": difference from "+ch.Label(ch.Combinations[0])+", with 95% interval")
+	c.heading(ch.title, ch.subject+": difference from "+ch.settings(0))
 	for _, tick := range []float64{-end, -end / 2, 0, end / 2, end} {
 		c.gridLine(x.at(tick), plotTop, x.at(tick), bottom)
 		c.text(x.at(tick), bottom+lineHeight, centered, ch.metric.formatSigned(tick))
@@ -42,7 +56,7 @@ func (ch chart) differences() string {
 			color, fill = colors[0], colors[0]
 		}
 		cells := d.differenceCells()
-		label := ch.Label(ch.Combinations[i]) + ": " + cells[0] + ", " + string(diff.Direction)
+		label := ch.settings(i) + ": " + cells[0] + ", " + string(diff.Direction)
 		if diff.hasInterval() {
 			c.add(`<path d="M%.1f %.0fv8m0 -4H%.1fm0 -4v8" fill="none" stroke="%s" stroke-width="2"/>`,
 				x.at(diff.Mean-diff.Margin), y-4, x.at(diff.Mean+diff.Margin), color)
@@ -53,6 +67,6 @@ func (ch chart) differences() string {
 		c.add(`<circle cx="%.1f" cy="%.0f" r="4" fill="%s" stroke="%s"><title>%s</title></circle>`,
 			x.at(diff.Mean), y, fill, color, cells[1])
 	}
-	c.text(12, bottom+2*lineHeight+4, muted, ch.keys())
+	c.text(12, bottom+2*lineHeight+4, muted, "mean, with 95% interval")
 	return c.image(ch.title, chartWidth, bottom+3*lineHeight)
 }

@@ -88,6 +88,10 @@ func TestPlotsAreWellFormed(t *testing.T) {
 			names = append(names, plot.Name)
 			require.NoError(t, xml.Unmarshal([]byte(plot.SVG), new(struct{})), plot.Name)
 			require.NotRegexp(t, `NaN|Inf|%!`, plot.SVG)
+			if plot.Name == "messages-difference" {
+				require.Contains(t, plot.SVG, "difference from crash=n5, about=plain<")
+				require.Contains(t, plot.SVG, ">crash=all, about=plain: ")
+			}
 		}
 	}
 	require.Subset(t, names, []string{"failover-cdf", "failover-mean", "failover-heat", "pass_rate-heat"})
