@@ -19,7 +19,9 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/cli/replay"
+	"raftsim/internal/model/variant"
 	"raftsim/internal/util/collector"
+	"raftsim/raft/raftdef"
 )
 
 // asCommand makes the test binary be raftsim, for tests of what only a process has: signals, pipes, its exit code.
@@ -81,6 +83,15 @@ func inFolder(t *testing.T, files map[string]string) {
 	}
 }
 
+// withoutDeclaration hides raft/variant.go from a test that compares whole outputs, to which a declaration adds lines.
+// The test must not be parallel.
+func withoutDeclaration(t *testing.T) {
+	if declared := variant.BuiltIn(); declared != nil {
+		variant.SetBuiltIn(raftdef.Variant{})
+		t.Cleanup(func() { variant.SetBuiltIn(*declared) })
+	}
+}
+
 // calm is a scenario that passes, quickly.
 const calm = `
 name: calm
@@ -94,12 +105,13 @@ expect:
   - {by: end, replicas: identical}
 `
 
-// impatient is one that passes with seeds 1, 2 and 5 and fails with 3 and 4.
+// impatient passes with seeds 1, 2 and 5 and fails with 3 and 4. The timeline alone decides that: it splits the vote,
+// and the seed puts the second election before or after the deadline. No node's own timer is due by then.
 const impatient = `
 name: impatient
 duration: 2s
-cluster: {nodes: 3, election_timeout: 150ms..170ms, heartbeat: 50ms}
-network: {latency: 5ms..15ms}
+cluster: {nodes: 3, election_timeout: 500ms..1s, heartbeat: 50ms}
+timeline: [{at: 10ms, timeout: all}, {at: 30ms..350ms, timeout: n1}]
 expect:
   - {by: 300ms, leader: elected}
 `

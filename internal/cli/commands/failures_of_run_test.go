@@ -52,7 +52,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
 	got := mysim(t, asserting(), "run", "--details", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
-	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'assertion/a restart'\n")
+	require.Regexp(t, `replay r.yaml --seed [12] --failure 'assertion/a restart'\n`, got.out, "the shorter run")
 	require.NotContains(t, got.out, "the cause", "the order of two failures is no evidence")
 	require.Contains(t, got.out, ": 2 failed\n")
 	pages, err := os.ReadDir("pages")

@@ -43,7 +43,7 @@ func TestReplayJSONHasWhatTheTextHas(t *testing.T) {
 	require.Equal(t, r.Events, r.Trace[len(r.Trace)-1].Event)
 
 	r = replay.Record{}
-	require.NoError(t, json.Unmarshal([]byte(replayed("--json", "--at", "170ms").out), &r))
+	require.NoError(t, json.Unmarshal([]byte(replayed("--json", "--at", "11ms").out), &r))
 	require.Equal(t, "stopped", r.Verdict)
 	require.Nil(t, r.Explanation)
 	require.Len(t, r.State.Nodes, 3)
@@ -59,7 +59,7 @@ func TestJSONMatchesItsSchema(t *testing.T) {
 	for _, line := range []string{
 		"run impatient.yaml rules/late-votes --seeds 2..3",
 		"replay impatient.yaml --seed 3 --log --trace --odds 2",
-		"replay impatient.yaml --seed 3 --at 170ms",
+		"replay impatient.yaml --seed 3 --at 11ms",
 		"replay lease-beyond-bound --seed 2",
 		"retest impatient.yaml --failed 2/5",
 	} {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -15,6 +16,7 @@ import (
 )
 
 func TestReplay(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := raftsim(t, "replay", "--details", "calm.yaml", "--seed", "2")
 	require.Zero(t, got.code)
@@ -78,6 +80,7 @@ var logged = regexp.MustCompile(`^ +\d+\.\d{6}s  (.*)\n$`)
 
 // --log prints the nodes' lines to the letter, and what the scenario did as lines of its own.
 func TestReplayLog(t *testing.T) {
+	withoutDeclaration(t)
 	got := raftsim(t, "replay", "leader-failure", "--seed", "7", "--log=all")
 	require.Zero(t, got.code)
 	var nodes, own []string
@@ -132,8 +135,11 @@ func TestReplayTrace(t *testing.T) {
 		require.Regexp(t, `^#\d+ \S+ \S`, l)
 	}
 	// The totals leave out the final reads.
-	before := slices.IndexFunc(events, func(l string) bool { return strings.Contains(l, " 1.020001s ") })
-	require.Contains(t, summary, "1.02s of virtual time, "+phrase.Count(before, "event")+",")
+	virtual, err := time.ParseDuration(strings.Fields(summary)[0])
+	require.NoError(t, err)
+	firstRead := (virtual + time.Microsecond).String()
+	before := slices.IndexFunc(events, func(l string) bool { return strings.Fields(l)[1] == firstRead })
+	require.Contains(t, summary, " of virtual time, "+phrase.Count(before, "event")+",")
 	require.Regexp(t, `(?m)^#\d+ \S+ n\d receives AppendEntries from n\d \(by #\d+\)$`, got.out)
 }
 

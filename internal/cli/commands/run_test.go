@@ -18,6 +18,7 @@ import (
 
 // The whole report goes to stdout, so that redirecting it saves the replay commands.
 func TestRun(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := raftsim(t, "run", "--details", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
 	require.Equal(t, 1, got.code)
@@ -35,8 +36,9 @@ func TestRun(t *testing.T) {
   scenario   seeds  pass  violation  inconclusive  error  virtual time  events  commits
   calm           5     5          0             0      0 +\d+s +\d+ +\d+
   impatient      5     3          2             0      0 +\d+s +\d+ +\d+
-(available: +(calm|impatient): .*\n( .*\n)?){2}10 runs in \d+\.\ds, \d+ seconds of cluster time: 8 passed, 2 failed
-no faults were injected; --coverage gives details
+(available: +(calm|impatient): .*\n( .*\n)?){2}5 of 10 runs altered .* \(timers-suspended\)
+10 runs in \d+\.\ds, \d+ seconds of cluster time: 8 passed, 2 failed
+injected 8 forced timeouts; --coverage gives details
 FAIL: leader-elected/never-elected .*
 $`, got.out)
 	require.Empty(t, got.err)
@@ -45,6 +47,7 @@ $`, got.out)
 	require.Zero(t, got.code)
 	require.Regexp(t, `(?m)^  calm +4 +4 +0 `, got.out, "the file's own seeds")
 	require.Regexp(t, `(?m)^4 runs in .*: all passed$`, got.out)
+	require.Contains(t, got.out, "\nno faults were injected; --coverage gives details\n")
 }
 
 // Files whose scenarios share a name can be told apart.
@@ -66,6 +69,7 @@ func TestRunTellsFew(t *testing.T) {
 
 // --json prints one object a run on stdout, in the order of seeds, and nothing else, whatever the runs do.
 func TestRunJSON(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := raftsim(t, "run", "impatient.yaml", "calm.yaml", "--seeds", "5,1..4", "--json")
 	require.Equal(t, 1, got.code)
@@ -90,7 +94,7 @@ func TestRunJSON(t *testing.T) {
 	require.Positive(t, calm.Commits)
 	require.EqualValues(t, 1, calm.Elections)
 	require.Positive(t, calm.Term)
-	require.Regexp(t, `^10 runs in `, got.err, "failures are in the objects")
+	require.Regexp(t, `^.*\(timers-suspended\)\n10 runs in `, got.err, "failures are in the objects")
 }
 
 // The number of workers changes nothing but the time.
@@ -178,11 +182,12 @@ func TestRunInterrupted(t *testing.T) {
 
 // --first ends with the first violation, which is not an interruption.
 func TestRunFirst(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
 	got := raftsim(t, "run", "impatient.yaml", "--first", "--json", "--seeds", "1..1000000")
 	require.Equal(t, 1, got.code)
 	require.Len(t, records(t, got.out), 3)
-	require.Regexp(t, `^3 of 1000000 runs in `, got.err)
+	require.Regexp(t, `^.*\(timers-suspended\)\n3 of 1000000 runs in `, got.err)
 }
 
 // What no run tried, or hardly any, is said at the end of a sweep: a vacuous pass is shown as one.

@@ -17,8 +17,8 @@ func TestShrink(t *testing.T) {
 	got := raftsim(t, "shrink", "impatient.yaml", "--seed", "3", "-o", "minimal.yaml")
 	require.Zero(t, got.code, got.err)
 	require.Empty(t, got.out)
-	require.Regexp(t, `^0 entries, 3 nodes, after \d+ runs: leader-elected: expected a leader by 300ms, but .*\)
-  replay: raftsim replay minimal.yaml --seed 3 --failure leader-elected/never-elected
+	require.Regexp(t, `^1 entry, 3 nodes, after \d+ runs: leader-elected: expected a leader by 300ms, but .*\)
+  replay: raftsim replay minimal.yaml --seed 1 --failure leader-elected/never-elected
 $`, got.err)
 	require.Zero(t, raftsim(t, "run", "minimal.yaml").code)
 

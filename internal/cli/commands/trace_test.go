@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,7 +19,10 @@ func TestATraceIsPlayedAgainAndShrunk(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
 	asFile := raftsim(t, "replay", "--details", "impatient.yaml", "--seed", "3")
 	shrunk := raftsim(t, "shrink", "impatient.yaml", "--seed", "3")
-	for name, more := range map[string][]string{"whole": nil, "logged": {"--log"}, "stopped": {"--at", "100ms"}, "at its end": {"--event", "27"}} {
+	events := records(t, raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--json").out)[0].Events
+	for name, more := range map[string][]string{
+		"whole": nil, "logged": {"--log"}, "stopped": {"--at", "100ms"}, "at its end": {"--event", fmt.Sprint(events)},
+	} {
 		t.Run(name, func(t *testing.T) {
 			trace := raftsim(t, append([]string{"replay", "impatient.yaml", "--seed", "3", "--trace"}, more...)...).out
 			t.Chdir(t.TempDir())

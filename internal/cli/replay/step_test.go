@@ -18,8 +18,8 @@ const (
 	missesDeadline = `
 name: impatient
 duration: 2s
-cluster: {nodes: 3, election_timeout: 150ms..170ms, heartbeat: 50ms}
-network: {latency: 5ms..15ms}
+cluster: {nodes: 3, election_timeout: 500ms..1s, heartbeat: 50ms}
+timeline: [{at: 10ms, timeout: all}]
 expect:
   - {by: 300ms, leader: elected}
 `
