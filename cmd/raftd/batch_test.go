@@ -11,7 +11,7 @@ import (
 
 func TestBatchDelayFlag(t *testing.T) {
 	var b batchDelay
-	require.Equal(t, "5ms", b.String())
+	require.Equal(t, replica.DefaultBatchDelay.String(), b.String())
 	require.NoError(t, b.Set("0"))
 	require.Equal(t, replica.NoBatching, time.Duration(b))
 	require.Equal(t, "0s", b.String())

@@ -155,6 +155,6 @@ func TestLostDataIsTracedToItsCrash(t *testing.T) {
 
 // A scenario that expects one violation and gets another is explained by the one that it got.
 func TestUnexpectedViolationIsExplained(t *testing.T) {
-	x := scenariotest.Parse(t, impatient+"  - violates: counts\n").Explain(3, scenarios.Options{})
+	x := scenariotest.Parse(t, impatient+"  - violates: counts\n").Explain(4, scenarios.Options{})
 	require.Equal(t, narrative.SplitVote, x.Cause)
 }

@@ -229,6 +229,7 @@ cluster: {nodes: 5, election_timeout: 300ms..400ms, heartbeat: 50ms}
 network: {latency: 1ms}
 clients: {count: 2, rate: 20/s}
 timeline:
+  - {at: 0s, timeout: n2}
   - {at: 1s, crash: n1}
   - {at: 2s, restart: n1}
   - {at: 2s, partition: [[leader], rest]}
@@ -278,12 +279,14 @@ func TestTermsAndCommitsThatWereCountedAreTold(t *testing.T) {
 
 const withoutMajority = `
 duration: 6s
-cluster: {nodes: 5, election_timeout: 300ms..400ms, heartbeat: 50ms}
+cluster: {nodes: 5, election_timeout: 10s..20s, heartbeat: 50ms}
 network: {latency: 1ms}
 timeline:
+  - {at: 0s, timeout: n1}
   - {at: 1s, crash: n5}
   - {at: 2s, partition: [[n1, n2], rest]}
   - {at: 3s, heal: all}
+  - {at: 3500ms, timeout: n4}
   - {at: 4s, partition: [[n1, n2], rest]}
 expect:
   - always: safety
@@ -294,7 +297,7 @@ expect:
 func TestAMissingMajorityIsExplained(t *testing.T) {
 	f := scenariotest.Parse(t, withoutMajority)
 	x := f.Explain(1, scenarios.Options{})
-	require.Equal(t, "test.yaml:12: expected a leader by 5s, but no majority follows n4, the leader of term 5; "+
+	require.Equal(t, "test.yaml:14: expected a leader by 5s, but no majority follows n4, the leader of term 2; "+
 		"no node could reach a majority",
 		x.Summary)
 	var since []string
@@ -342,6 +345,7 @@ clients: {count: 3, rate: 50/s}
 timeline:
   - at: 6s
     partition: [[leader], rest]
+  - {at: 6.1s, timeout: follower}
 expect:
   - always: safety
   - during: 6s..6.3s

@@ -9,11 +9,11 @@ import (
 	"raftsim/scenarios"
 )
 
-// impatient has hardly any time for an election, so that some seeds fail.
+// impatient has time for one election. Its vote splits if the selector picks n1 and n2: with seed 4, but not seed 1.
 const impatient = `
 duration: 2s
-cluster: {nodes: 3, election_timeout: 150ms..170ms, heartbeat: 50ms}
-network: {latency: 5ms..15ms}
+cluster: {nodes: 3, election_timeout: 500ms..1s, heartbeat: 50ms}
+timeline: [{at: 160ms, timeout: n3}, {at: 160ms, timeout: random(2)}]
 expect:
   - by: 300ms
     leader: elected
@@ -34,7 +34,7 @@ func backwards(n int, do func(int)) {
 // A split vote is bad luck until the votes are cast: from then on every future fails.
 func TestOdds(t *testing.T) {
 	f := scenariotest.Parse(t, impatient)
-	r := f.Run(3, scenarios.Options{})
+	r := f.Run(4, scenarios.Options{})
 	require.Equal(t, "leader-elected", r.Property)
 	moments := 0
 	odds := f.Again(&r, scenarios.Options{}).Odds(12, forwards, func() { moments++ })

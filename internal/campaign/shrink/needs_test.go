@@ -22,7 +22,8 @@ func TestNeedsNamesFaultsByTheirLines(t *testing.T) {
 		{"crash: n1", "pause: n2", `{terms: "> 999"}`, "no fault (this seed also fails without them)"},
 		{"crash: n1", "clock: {drift: 1%}", leader, ""},
 	} {
-		const format = "name: x\nduration: 3s\ncluster: {nodes: 3}\ntimeline:\n- {at: 1s, %s}\n- {at: 1s, %s}\nexpect: %s"
+		const format = "name: x\nduration: 3s\ncluster: {nodes: 3}\ntimeline:\n- {at: 1s, %s}\n- {at: 1s, %s}\n" +
+			"- {at: 0s, timeout: n2}\nexpect: %s"
 		f, err := scenarios.Parse("x.yaml", fmt.Appendf(nil, format, c.first, c.second, c.expect))
 		require.NoError(t, err)
 		require.Equal(t, c.want, needsOf(f), c)

@@ -121,7 +121,8 @@ func TestStallNamesOnlyALimitedLink(t *testing.T) {
 	deaf := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool {
 		return m.Kind == raftdef.MsgAppendEntries && m.To == 3 && len(m.Append.Entries) > 0
 	}})
-	const format = ledByN1 + "cluster: {nodes: 3}\nnetwork: {links: [{between: [n1, %s], bandwidth: 1MiB/s}]}"
+	const format = ledByN1 + "cluster: {nodes: 3, pre_vote: true}\n" + // n3 must not depose n1
+		"network: {links: [{between: [n1, %s], bandwidth: 1MiB/s}]}"
 	r := parse(t, fmt.Sprintf(format, "n3")).Run(1, deaf)
 	require.Contains(t, r.Detail, "; the link from n1 to n3 has a bandwidth of 1048576 bytes per second")
 	r = parse(t, fmt.Sprintf(format, "n2")).Run(1, deaf)

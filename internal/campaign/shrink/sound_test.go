@@ -129,7 +129,8 @@ expect:
   - during: 2s..2.3s
     commits: ">= 1"
 `
-	m, err := shrink.Shrink(parse(t, text), 15, shrink.Options{})
+	original := parse(t, text)
+	m, err := shrink.Shrink(original, failingSeed(t, original, scenarios.Options{}), shrink.Options{})
 	require.NoError(t, err)
 	f := parse(t, string(m.Format()))
 	require.NotZero(t, f.Scenario.Clients.Count)

@@ -14,10 +14,17 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subjects/small"
 )
 
 func runSweep(t *testing.T, name string, seeds uint64, vary ...string) *Sweep {
 	t.Helper()
+	return runSweepOf(t, nil, name, seeds, vary...)
+}
+
+func runSweepOf(t *testing.T, raft *subject.Subject, name string, seeds uint64, vary ...string) *Sweep {
+	t.Helper()
+	o := scenarios.SweepOptions{Run: scenarios.Options{Subject: raft}}
 	base, err := scenarios.Load(name)
 	require.NoError(t, err)
 	axes := make([]Axis, len(vary))
@@ -28,14 +35,16 @@ func runSweep(t *testing.T, name string, seeds uint64, vary ...string) *Sweep {
 	s, err := New(base, axes, script.Seeds{{First: 1, Last: seeds}})
 	require.NoError(t, err)
 	for _, c := range s.Combinations {
-		require.NoError(t, c.Run(t.Context(), scenarios.SweepOptions{}, nil, func(scenarios.Result) {}))
+		require.NoError(t, c.Run(t.Context(), o, nil, func(scenarios.Result) {}))
 	}
 	return s
 }
 
 // The published figures are from chapter 9 of Ongaro's dissertation.
 func TestDissertationElectionTimes(t *testing.T) {
-	s := runSweep(t, "dissertation-wan", 1000, "timeline.0.crash=n5,[n4,n5]")
+	// The small Raft keeps the paper's elections. Short ticks approximate continuous timeouts.
+	paper := subject.Stepped[*small.Message]{Name: "small", New: small.New, ElectionTicks: 30}.Subject()
+	s := runSweepOf(t, paper, "dissertation-wan", 1000, "timeline.0.crash=n5,[n4,n5]")
 	for i, published := range []float64{0.475, 0.650} {
 		require.InEpsilon(t, published, s.Combinations[i].Distribution(FirstLeader).Mean().Number, 0.1)
 	}

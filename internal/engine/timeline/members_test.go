@@ -51,6 +51,8 @@ timeline:
     join: n4
   - at: 3s
     remove: n6
+  - at: 0s
+    timeout: n2
 expect:
   - by: 2s
     members: [n1, n4, n5]

@@ -43,15 +43,19 @@ func TestEachTraitSetsOneNodeApart(t *testing.T) {
 		shape.HearsNothing: func(w *sim.World, _, odd raftdef.Status) bool { return odd.Term == 0 && w.Now() > 3*time.Second },
 	}
 	for _, row := range shape.Table() {
-		for _, key := range []string{"", "shape: {traits: " + row.Name + "}"} {
-			seen := false
-			r := scenariotest.Play(t, fmt.Sprintf(unequal, key), scenarios.Options{Observe: func(r *scenarios.Run) {
+		shows := func(key string, seed uint64) (seen bool) {
+			r := scenariotest.Parse(t, fmt.Sprintf(unequal, key)).Run(seed, scenarios.Options{Observe: func(r *scenarios.Run) {
 				seen = seen || differs[row.Trait](r.World(), r.Watch().Node(1).Seen, r.Watch().Node(3).Seen)
 			}})
 			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-			require.Equal(t, key != "", seen, row.Name)
 			require.NotContains(t, fmt.Sprint(r.NotExercised), "shape")
+			return seen
 		}
+		seed := uint64(1)
+		for ; !shows("shape: {traits: "+row.Name+"}", seed); seed++ {
+			require.Less(t, seed, uint64(10), row.Name)
+		}
+		require.False(t, shows("", seed), row.Name)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft/raftdef"
+	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -90,8 +91,8 @@ func TestBatchDelay(t *testing.T) {
 		return mustPass(t, "cluster: {"+cluster+"}\nnetwork: {latency: 10ms}\nclients: {count: 40, rate: 20/s}",
 			1, scenarios.Options{})
 	}
-	off, usual, long := run("batch_delay: 0"), run(""), run("batch_delay: 20ms")
-	require.Equal(t, usual.Fingerprint, run("batch_delay: 5ms").Fingerprint)
+	off, usual, long := run("batch_delay: 0"), run("batch_delay: 5ms"), run("batch_delay: 20ms")
+	require.Equal(t, run("").Fingerprint, run("batch_delay: "+replica.DefaultBatchDelay.String()).Fingerprint)
 	require.Greater(t, off.RPCs, 2*usual.RPCs)
 	require.Greater(t, usual.RPCs, long.RPCs)
 	require.Less(t, off.Measurements.LatencyP50, usual.Measurements.LatencyP50)

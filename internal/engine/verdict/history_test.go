@@ -140,7 +140,7 @@ func TestOutcomesAndNotes(t *testing.T) {
 		},
 		"no fault": {idle + `expect: {failover: "< 1s"}`, unsure, "no leader was lost"},
 		"evidence in some seeds": {
-			idle + "timeline: [{at: 1s, timeout: n2}]\nexpect: {leader: elected, within: {terms: 5}, of: timeout}",
+			idle + "timeline: [{at: 1s, timeout: random(1)}]\nexpect: {leader: elected, within: {terms: 5}, of: timeout}",
 			pass, "of the 20 runs that passed",
 		},
 		"evidence for one item of a line": {

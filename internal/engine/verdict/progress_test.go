@@ -96,7 +96,11 @@ func TestStallCodesSayWhy(t *testing.T) {
 		return drop(func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == k })
 	}
 	noEntries := drop(func(b *scenariotest.Broken, m *raftdef.Message) bool {
-		return b.ID == 3 && b.Env.Now() > time.Second && len(m.Append.Entries) > 0
+		dropped := b.ID == 3 && b.Env.Now() > time.Second && len(m.Append.Entries) > 0
+		if dropped { // n3 remains a follower
+			b.Env.SetTimer(nodeenv.TimerElection, b.Env.Now()+300*time.Millisecond)
+		}
+		return dropped
 	})
 	const led = scenariotest.Writers + "\ntimeline: [{at: 0s, timeout: n1}"
 	for _, test := range []struct {

@@ -19,9 +19,11 @@ import (
 // which it never does.
 func TestStatesAreToldApart(t *testing.T) {
 	const (
-		readers   = "\nclients: {count: 4, rate: 50/s, mix: {get: 100%}}"
-		protected = "\ncluster: {pre_vote: true, check_quorum: true}"
-		changes   = "\nduration: 4s\ntimeline: "
+		readers = "\nclients: {count: 4, rate: 50/s, mix: {get: 100%}}"
+		// Enough clients that some client asks a follower in every run.
+		manyReaders = "\nclients: {count: 16, rate: 20/s, mix: {get: 100%}}"
+		protected   = "\ncluster: {pre_vote: true, check_quorum: true}"
+		changes     = "\nduration: 4s\ntimeline: "
 	)
 	for name, c := range map[string]struct {
 		text string
@@ -101,7 +103,7 @@ func TestStatesAreToldApart(t *testing.T) {
 			never:  []string{"read-at-leader", "read-at-follower", "read-by-lease", "read-refused"},
 		},
 		"reads at an index": {
-			text:   "duration: 2s\ncluster: {reads: index}\ntimeline: [{at: 1s, crash: leader}]" + readers,
+			text:   "duration: 2s\ncluster: {reads: index}\ntimeline: [{at: 1s, crash: leader}]" + manyReaders,
 			always: []string{"read-at-follower", "read-refused"},
 			some:   []string{"read-at-leader"},
 			never:  []string{"read-through-log", "read-by-lease"},
