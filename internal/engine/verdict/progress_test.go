@@ -180,7 +180,7 @@ func TestLostRepeatsAreNoStall(t *testing.T) {
 	f, err := scenarios.Parse("lossy.yaml", []byte(text))
 	require.NoError(t, err)
 	extended := 0
-	for seed := uint64(1); seed <= 100; seed++ {
+	for seed := uint64(1); seed <= 200; seed++ {
 		r := f.Run(seed, scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 		if slices.Contains(r.Exemptions, "lossy-client") {
