@@ -43,6 +43,9 @@ func (p *promised) keptBy(r *replica.Replica) string {
 		return "the term went back"
 	case now.Term == hard.Term && hard.Vote != raftdef.None && now.Vote != hard.Vote:
 		return "the vote is another"
+	case now.Base > max(was.Base, was.Commit) && now.Base <= was.DurableIndex &&
+		now.BaseTerm > p.terms[len(p.terms)-1]:
+		return "" // a later leader's snapshot conflicts with an uncommitted entry, and replaces the log (Figure 13)
 	case max(now.LastIndex, now.Applied) < max(was.DurableIndex, was.Base):
 		return "the log is shorter"
 	}
