@@ -148,6 +148,8 @@ timeline:
   - at: 0s
     timeouts: {election: 150ms..2s}
     on: [n1, n3]
+  - at: 600ms # whichever node wins the first election, n1 leads only through the next transfer
+    transfer: n2
   - at: 1s
     transfer: n1
   - during: 1300ms..1900ms
@@ -176,9 +178,10 @@ func TestAStaleReadIsExplained(t *testing.T) {
 		all := strings.Join(texts(x), "\n")
 		require.Regexp(t, `n1's clock runs 50% slow`, all)
 		require.Regexp(t, `the network is partitioned into n1 \| n2 and n3`, all)
-		require.Regexp(t, `n\d receives a vote from n\d in term 3: becomes leader of term 3`, all)
+		term := fmt.Sprint(f.Run(seed, scenarios.Options{StopAt: read.Return}).Term)
+		require.Regexp(t, `n\d receives a vote from n\d in term `+term+`: becomes leader of term `+term, all)
 		require.Regexp(t, `client \d+ asks n1 to read k1; n1 still believes it is the leader, `+
-			`although n\d was elected in term 3`, all)
+			`although n\d was elected in term `+term, all)
 		require.NotContains(t, all, "crash")
 		require.Contains(t, all, "is asked to transfer leadership to n1", "which is why n1 stood")
 		for _, m := range acknowledged.FindAllStringSubmatch(all, -1) {

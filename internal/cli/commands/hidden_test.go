@@ -44,6 +44,7 @@ func TestKnownFailureLimitedToAReadMode(t *testing.T) {
 }
 
 func TestFuzzReportsUncheckedLiveness(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{"a.yaml": "name: a\nduration: 1s\ncluster: {election_timeout: 150ms..150ms}\n"})
 	require.Contains(t, exits(t, console.ExitInconclusive, "fuzz --details a.yaml --count 10"),
 		"cannot check progress: with election_timeout 150ms and latency")

@@ -34,7 +34,7 @@ func requireShort(t *testing.T, out string, most int) string {
 func TestShortPassSaysWhatWasTested(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "idle.yaml": "name: idle\nduration: 1s\nseeds: 1\n"})
 	got := mysim(t, correctSubject(), "run", "--effort", "quick")
-	require.Regexp(t, `^PASS \(\d+ of \d+ rules tested; \d+ runs in `, requireShort(t, got.out, 12))
+	require.Regexp(t, `^PASS \(\d+ of \d+ rules tested(, \d of them in part)?; \d+ runs in `, requireShort(t, got.out, 12))
 	require.Regexp(t, `^tested: +elections, log replication, crash recovery`, got.out)
 	require.Regexp(t, `\nnot tested: .*--effort normal`, got.out)
 
@@ -42,6 +42,7 @@ func TestShortPassSaysWhatWasTested(t *testing.T) {
 	require.NotRegexp(t, `(?m)^tested:.*crash recovery`, got.out)
 	require.Regexp(t, `\nnot tested: .*crashes(?s:.*)\nINCOMPLETE: no failure, but no test of crash recovery `, got.out)
 
+	withoutDeclaration(t)
 	require.Regexp(t, `^tested: +the built-in Raft: (?s:.*) reads and writes are linearizable`,
 		raftsim(t, "run", "calm.yaml").out)
 	require.NotContains(t, exits(t, console.ExitPass, "run idle.yaml"), "linearizable")
@@ -133,6 +134,7 @@ func warning(fails bool) scenarios.Options {
 }
 
 func TestWarningAppearsOnceInEveryOutput(t *testing.T) {
+	withoutDeclaration(t)
 	inFolder(t, map[string]string{
 		"calm.yaml": calm, "known.yaml": "- {check: durable-promises, code: second-vote-for-leader}",
 	})

@@ -3,6 +3,7 @@ package variant_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,7 +25,7 @@ import (
 
 // declare gives the unchanged built-in Raft a declaration, so these tests cannot run in parallel.
 func declare(t *testing.T, v raftdef.Variant) {
-	v.Name = "trial"
+	v.Name, v.Counters = "trial", slices.Concat(v.Counters, raft.Variant().Counters)
 	variant.SetBuiltIn(v)
 	t.Cleanup(func() { variant.SetBuiltIn(raft.Variant()) })
 }
@@ -84,11 +85,12 @@ func TestKnobsAndCountersReachTheNodes(t *testing.T) {
 	declare(t, raftdef.Variant{Knobs: copies, Counters: []string{"unused", "sum"}})
 	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		o.Count("sum", uint64(o.Knobs.Int("copies")))
+		o.Knobs = nil // the replica has the knobs of raft/variant.go instead
 		return replica.New(o)(id, env)
 	}
 	f := parse(t, "cluster: {nodes: 3}, knobs: {copies: {n2: 2}}, timeline: [{during: 1s..1.1s, crash: n2}]")
 	r := f.Run(1, scenarios.Options{Boot: boot})
-	require.Equal(t, []raftdef.Counter{{Name: "unused"}, {Name: "sum", Value: 3 + 2 + 3 + 2}}, r.Counters)
+	require.Equal(t, []raftdef.Counter{{Name: "unused"}, {Name: "sum", Value: 3 + 2 + 3 + 2}}, r.Counters[:2])
 	require.Equal(t, "trial (knobs: copies)", r.Variant)
 	require.Empty(t, r.Warnings)
 
