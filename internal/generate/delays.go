@@ -41,16 +41,13 @@ var kinds = slices.Concat(replication, slices.DeleteFunc(messageKinds(), func(k 
 	return k == raftdef.MsgTimeoutNow || slices.Contains(replication, k)
 }))
 
-func holdAll(kind raftdef.MessageKind) script.Hold {
-	return script.Hold{From: all, To: all, Messages: []string{kind.String()}}
-}
-
 // withLateMessages may delay each added kind of message for much of a scenario, because no generator aims at them.
 func withLateMessages(s *script.Scenario, seed uint64, added []raftdef.MessageKind) *script.Scenario {
 	w := &world{seed: seed, kind: "late messages", s: s}
 	for _, kind := range added {
 		if d := w.roll(kind.String()); s.Cluster.Nodes > 1 && d.chance(30) {
-			w.add(script.Trigger{Kind: script.During, To: d.time(s.Duration/4, s.Duration)}, holdAll(kind))
+			w.add(script.Trigger{Kind: script.During, To: d.time(s.Duration/4, s.Duration)},
+				script.Hold{From: all, To: all, Messages: []string{kind.String()}})
 			finish(s)
 		}
 	}

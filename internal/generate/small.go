@@ -27,10 +27,12 @@ func smallCluster(seed uint64, nodes int) *script.Scenario {
 	now := 3 * timeout
 	for range d.between(1, 3) {
 		fault := script.Trigger{Kind: script.During, From: now, To: now + d.time(timeout/4, 2*timeout)}
-		node := one(d, learner, learner, named(d.between(1, c.Nodes)))
+		// A link fault names the learner or the second voter, so that [Fit] drops it if a single node remains.
+		node := one(d, learner, named(2))
+		stops, kind := one(d, node, node, named(1)), []string{one(d, messageKinds()...).String()}
 		w.add(fault, one[script.Action](d,
-			script.Cut{From: others, To: node}, script.Cut{From: node, To: others}, script.Crash{Nodes: node},
-			script.Pause{Nodes: node}, holdAll(one(d, messageKinds()...))))
+			script.Cut{From: others, To: node}, script.Cut{From: node, To: others}, script.Crash{Nodes: stops},
+			script.Pause{Nodes: stops}, script.Hold{From: all, To: node, Messages: kind}))
 		middle := d.time(fault.From, fault.To)
 		w.add(at(d.time(fault.From, middle)), script.Burst{Requests: one(d, 3, 1, 8)})
 		if d.chance(60) {

@@ -24,6 +24,9 @@ func TestSwarmHasSmallAndIdleClusters(t *testing.T) {
 		}
 		s := Swarm(seed, 0)
 		seen[class{s.Cluster.Nodes, s.Clients.Every == 0, names(s) > s.Cluster.Nodes+1}] = true
+		alone := Fit(s, seed, nil, Selection{Only: []subject.Fault{subject.FaultPartition, subject.FaultDelay}})
+		_, err := script.Read("small.yaml", script.Format(alone))
+		require.NoError(t, err, "seed %d without its learner", seed)
 		for _, under := range []*subject.Subject{nil, serverSubject(), serverSubject(subject.Membership)} {
 			_, err := script.Read("small.yaml", script.Format(Fit(s, seed, under, Selection{})))
 			require.NoError(t, err, "seed %d", seed)

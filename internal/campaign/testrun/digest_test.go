@@ -46,11 +46,11 @@ func TestSummaryStartsWithABrokenRule(t *testing.T) {
 func TestSearchForABrokenRuleEnds(t *testing.T) {
 	count := violation(failure.TooFew, failure.Fields{})
 	var byRuns, byTests Digest
-	byRuns.count(enoughRuns)
+	byRuns.count(enoughRuns, nil)
 	byRuns.add("first", count, "", unexplained)
-	byRuns.count(enoughRuns - 1)
+	byRuns.count(enoughRuns-1, nil)
 	require.False(t, byRuns.settled())
-	byRuns.count(1)
+	byRuns.count(1, nil)
 	require.True(t, byRuns.settled())
 
 	for _, test := range []string{"a", "a", "b", "c"} {

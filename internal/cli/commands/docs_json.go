@@ -65,6 +65,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"scenario, seed, fingerprint", "Identify the run."},
 	{"subject, arch, services", "The Raft under test, its architecture, and the names of n1, n2 and so on."},
 	{"variant", "The declared name of the Raft under test and its departures from the paper, if it has any."},
+	{"counters", "The name and value of each counter that the variant declares."},
 	{"verdict", "pass, violation, inconclusive, error or stopped."},
 	{"property, code, detail", "The failed check, its code and the message."},
 	{"fields", "The message's data, such as node, term and index. An unmet expectation has file, line and expected."},
