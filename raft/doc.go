@@ -40,6 +40,12 @@
 //
 // The core is deterministic: its only source of randomness is [Config.Draw].
 //
+// # Reading the code
+//
+// Start with step.go, which dispatches every message, and role.go, which has every change of role. election.go and
+// append.go hold the receivers of Figure 2. A leader's state is in leader.go, its replication to one member in
+// leader_follower.go, and its commit rule in commit.go. "Member k" is a position in the configuration.
+//
 // # Features
 //
 // Each item gives the feature's source, its files and the scenarios that test it. "lab" means scenarios/mit-6.5840.
@@ -47,9 +53,9 @@
 //
 //   - Leader election (paper §5.2, §5.4.1): election.go. Tested by basic-election, leader-failure, rapid-timeouts,
 //     simultaneous-timeouts, lab 3A.
-//   - Log replication, conflict hints (paper §5.3): lead.go, follow.go, tracker. Tested by log-inconsistency,
+//   - Log replication, conflict hints (paper §5.3): leader_follower.go, append.go. Tested by log-inconsistency,
 //     heavy-load, lab 3B.
-//   - Commit by counting the current term only (paper §5.4.2, Figure 8): lead.go. Tested by log-inconsistency
+//   - Commit by counting the current term only (paper §5.4.2, Figure 8): commit.go. Tested by log-inconsistency
 //     (earlier-term-committed), lab 3C figure-8.
 //   - Persistence before replying, parallel leader writes (paper Figure 2, dissertation §10.2.1): output.go, wal.
 //     Tested by every file with a crash, lab 3C persist.
@@ -61,22 +67,22 @@
 //     lease-beyond-bound breaks the bound and shows the stale read.
 //   - Snapshots by policy, compaction (paper §7): install.go, snapshot, wal/compact.go, replica/snapshots.go. Tested by
 //     lab 3D and 4C.
-//   - InstallSnapshot in chunks, resumed after loss (paper §7, Figure 13): install.go, tracker/shipment.go. Tested by
+//   - InstallSnapshot in chunks, resumed after loss (paper §7, Figure 13): install.go, leader_snapshot.go. Tested by
 //     late-joiner, lab 3D install-….
-//   - Learners, which receive committed entries; promotion once caught up (dissertation §4.2.1): lead.go (reach),
+//   - Learners, which receive committed entries; promotion once caught up (dissertation §4.2.1): leader_replicate.go,
 //     reconfigure.go, tracker/chase.go. Tested by late-joiner, membership-churn, learner-ahead-of-the-voters.
 //   - Single-server changes, guarded (dissertation §4.1, erratum of 2015): reconfigure.go. Tested by membership-churn.
 //   - Joint consensus, left automatically (paper §6): membership.go, reconfigure.go. Tested by membership-churn,
 //     late-joiner.
 //   - Replacing a voter in one joint step, after catch-up (paper §6, dissertation §4.2.1): reconfigure.go,
 //     configuration.go (Swap). Tested by swapped-node.
-//   - Removal of any node, the leader too (dissertation §4.2.2): reconfigure.go, step.go. Tested by membership-churn
-//     (leader-removed).
-//   - Detection of wiped nodes (dissertation §3.8): step.go, configuration.go (incarnations). Tested by wiped-node.
+//   - Removal of any node, the leader too (dissertation §4.2.2): reconfigure.go, admission.go. Tested by
+//     membership-churn (leader-removed).
+//   - Detection of wiped nodes (dissertation §3.8): admission.go. Tested by wiped-node.
 //   - Leadership transfer (dissertation §3.10): transfer.go. Tested by leadership-transfer, lease-reads.
 //   - Flow control by messages and bytes, probing after loss (dissertation §10.2.2): tracker. Tested by flow-control,
 //     lab 3B rpc-bytes.
-//   - Bound on uncommitted bytes, back-pressure: core.go (Propose), replica/requests.go. Tested by flow-control.
+//   - Bound on uncommitted bytes, back-pressure: leader.go, replica/requests.go. Tested by flow-control.
 //   - Sessions, their expiry by committed time (paper §8, dissertation §6.3): kv. Tested by sessions, leader-failure,
 //     heavy-load (retry-deduplicated).
 //
@@ -90,5 +96,5 @@
 // messages that violate the protocol ([ProtocolError]). No message causes a panic. Reporting a write that the core
 // never requested does.
 //
-// Package tracker holds the leader's per-follower state, and package quorum computes majorities.
+// Package tracker holds a follower's indexes and flow control, and package quorum computes majorities.
 package raft

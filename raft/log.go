@@ -217,10 +217,9 @@ func (l *log) slice(lo, hi Index) []Entry {
 	return c[from:to:to]
 }
 
-// agreement returns the largest index at or below i, and its term, at which the log's term is
-// at most t: all that could agree with a log whose entry i has term t, since
-// terms never fall along a log.
-func (l *log) agreement(i Index, t Term) (Index, Term) {
+// lastPossibleMatch returns the last entry up to index i whose term is at most t. No later one can match a log whose
+// entry i has term t, because terms never fall along a log.
+func (l *log) lastPossibleMatch(i Index, t Term) (Index, Term) {
 	i = min(i, l.last)
 	if i == 0 {
 		return 0, 0
@@ -241,4 +240,25 @@ func (l *log) newerThan(index Index, term Term) bool {
 		return mine > term
 	}
 	return l.last > index
+}
+
+// size returns the size of the entries lo through hi, base < lo.
+func (l *log) size(lo, hi Index) (size int) {
+	for i := lo; i <= hi; i++ {
+		size += l.at(i).Size()
+	}
+	return size
+}
+
+// limitSize returns the first entries that fit into maxBytes, but at least one, and their size.
+func limitSize(es []Entry, maxBytes int) ([]Entry, int) {
+	size := es[0].Size()
+	for k := 1; k < len(es); k++ {
+		next := size + es[k].Size()
+		if next > maxBytes {
+			return es[:k:k], size
+		}
+		size = next
+	}
+	return es, size
 }

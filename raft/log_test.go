@@ -138,7 +138,7 @@ func TestAgreementByItsDefinition(t *testing.T) {
 				for want > 0 && l.term(want) > term {
 					want--
 				}
-				index, got := l.agreement(i, term)
+				index, got := l.lastPossibleMatch(i, term)
 				require.Equal(t, want, index, "at %d of term %d", i, term)
 				require.Equal(t, l.term(want), got)
 			}

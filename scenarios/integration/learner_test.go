@@ -26,7 +26,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			rule: "restarts its election timer only when",
 		},
 		{
-			name: "commit beyond the verified entries", file: "follow.go",
+			name: "commit beyond the verified entries", file: "append.go",
 			old: "c.commit(min(a.Commit, match))", edited: "c.commit(min(a.Commit, c.log.last))",
 			rule: "in Raft, ",
 		},
