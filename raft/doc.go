@@ -36,7 +36,7 @@
 //
 // The caller decides when to take snapshots. A follower that needs compacted entries receives the latest snapshot in
 // pipelined chunks, and the transfer resumes after a loss. The snapshot takes effect once it is durable. Matching
-// entries after it are kept.
+// entries after it are kept. The leader retains the entries that the follower needs next; see [Core.Compact].
 //
 // The core is deterministic: its only source of randomness is [Config.Draw].
 //

@@ -54,7 +54,7 @@ func (l *link) drain() (sent []string) {
 			sent = append(sent, fmt.Sprintf("%d..%d", entries[0].Index, last))
 			l.sentEntries(l.v.now, last, size)
 		case startSnapshot:
-			l.startSnapshot(l.snapshot)
+			l.startSnapshot(&l.v, l.snapshot)
 		case sendChunk:
 			chunk := l.takeChunk(l.v.cfg.MaxChunkBytes)
 			sent = append(sent, fmt.Sprintf("snapshot %d at %d", chunk.Index, chunk.Offset))

@@ -112,6 +112,7 @@ import "embed"
 //go:embed regressions/promise-of-an-earlier-attempt.yaml
 //go:embed regressions/removed-with-the-longest-log.yaml
 //go:embed regressions/slow-disk-acknowledges.yaml
+//go:embed regressions/snapshot-after-snapshot.yaml
 //go:embed regressions/snapshot-for-what-got-lost.yaml
 //go:embed regressions/snapshot-in-small-parts.yaml
 //go:embed regressions/snapshot-kept-waiting.yaml

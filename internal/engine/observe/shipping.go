@@ -1,6 +1,8 @@
 package observe
 
 import (
+	"slices"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/util/private"
 	"raftsim/raft/raftdef"
@@ -40,16 +42,25 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 // snapshotted is a node that tells which snapshot is on its disk: the shipped replica.
 type snapshotted interface{ LatestSnapshot() raftdef.Index }
 
-// compacts judges a node once the run is over: its log holds no more of what its snapshot stands for than the cluster has it keep.
+// compacts checks at the end of a run that a log has at most snapshot_keep of the entries that its snapshot covers.
 func (p *promises) compacts(n *Node) {
 	r, ok := p.w.world.Process(n.ID).(snapshotted)
 	if inBatch := private.In[bool](r); !ok || inBatch { // a node compacts at the end of its batch
 		return
 	}
 	latest, keep := r.LatestSnapshot(), n.mostKept
-	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest {
+	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest && !p.mayRetain(n) {
 		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
 	}
+}
+
+// mayRetain reports whether a node leads, and its log begins at or after a snapshot that it has sent in this term. The
+// receiver may still need those entries.
+func (p *promises) mayRetain(leader *Node) bool {
+	s := &leader.Seen
+	return s.Role == raftdef.Leader && slices.ContainsFunc(p.w.all, func(n *Node) bool {
+		return n.shipping.by == leader.ID && n.shipping.term == s.Term && n.shipping.index <= s.Base
+	})
 }
 
 // precedes judges a node whose log begins later, since a snapshot is on the disk. The log has known the snapshot's term before: otherwise the next
