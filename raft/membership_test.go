@@ -2,6 +2,7 @@ package raft_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -299,4 +300,17 @@ func TestWhoWasAVoterUntilAnEntryThatMayNotBeCommittedStandsForElection(t *testi
 		election, _ = c.core(2).Deadlines()
 		require.Equal(t, raft.Never, election)
 	}
+}
+
+func TestWipedVoterRejoinsAfterTheLeadersClockWasSetBack(t *testing.T) {
+	c := newCluster(t, 3)
+	c.now = time.Hour
+	c.elect(1)
+	c.now = time.Minute
+	c.wipe(3)
+	c.restart(3)
+	c.beat(1)
+	c.settle(1, 2, 3)
+	c.change(1, raft.Change{Join: []raft.NodeID{3}})
+	require.Equal(t, c.core(3).Incarnation(), c.core(1).Configuration().Voters[2].Incarnation)
 }

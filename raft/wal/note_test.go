@@ -65,3 +65,12 @@ func TestANoteThatIsBehindIsRenewed(t *testing.T) {
 	_, _, err = Open(d, Options{})
 	require.ErrorIs(t, err, errDisk)
 }
+
+// raftd recover rebuilds a cluster from these entries.
+func TestReadReturnsTheRestOfALogThatLostItsEnd(t *testing.T) {
+	d := noted(t)
+	d.newest().data = d.newest().data[:len(d.newest().data)-1]
+	found, err := Read(d, Options{})
+	require.ErrorAs(t, err, new(*LostError))
+	require.Len(t, found.Entries, 11)
+}
