@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -25,9 +24,7 @@ func (s *Server) askGoal(goal chan<- raft.Index) {
 		v := s.view.get()
 		known := v.readable
 		if v.Role != raft.Leader && v.Leader != raft.None {
-			ctx, cancel := context.WithTimeout(s.ctx, statusPatience)
-			n, err := s.statusOf(ctx, v.Leader)
-			cancel()
+			n, err := s.statusOf(s.ctx, v.Leader)
 			if err == nil {
 				known = committedBy(n)
 			}

@@ -38,6 +38,15 @@ func total(t testing.TB, m *metrics, name string) (sum float64) {
 	return sum
 }
 
+func TestLongElectionTimeoutDoesNotProlongStatusOfNearPeer(t *testing.T) {
+	t.Parallel()
+	nodes := runCluster(t, 2, func(c *Config) { c.Timeouts.ElectionMax = maxPeerTimeout })
+	leaderOf(t, nodes...)
+	p := nodes[0].peer(2)
+	eventually(t, "the round trip is measured", func() bool { return p.roundTrip.Load() > 0 })
+	require.LessOrEqual(t, p.statusTimeout(), time.Second+2*time.Duration(p.roundTrip.Load()))
+}
+
 // A node that takes nothing for a while costs its own messages, and no more: what finds its queue full is dropped.
 func TestAFullQueueDropsWhatComes(t *testing.T) {
 	s := &Server{disk: &disk{}}

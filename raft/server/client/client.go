@@ -42,6 +42,14 @@ const maxMessage = 8 << 20
 // keepaliveTime is after how long a silent connection is tested, and then given up. gRPC allows no shorter, and nodes none below half of it.
 const keepaliveTime = 10 * time.Second
 
+const (
+	// connectTimeout limits the handshakes of TCP, TLS and HTTP/2 together. TCP resends a SYN after 1, 3 and 7 seconds,
+	// so a longer limit would delay reconnecting after a partition.
+	connectTimeout = 4 * time.Second
+	// headStart is how long a connection attempt runs before other nodes are tried as well.
+	headStart = time.Second
+)
+
 // Client manages the connections to a cluster and is safe for concurrent use. Operations go through a [Session].
 type Client struct {
 	cfg Config
@@ -53,6 +61,8 @@ type Client struct {
 	mu    sync.Mutex
 	conns map[string]*grpc.ClientConn
 	links map[string]*link
+	// dialed records when the client last started to connect to each address.
+	dialed map[string]time.Time
 	// at is the node that is spoken to: the leader, as far as is known.
 	at string
 	// forward says that the leader cannot be reached from here, and the node at hand is to pass on what it is asked: until beyond, which is
@@ -86,7 +96,7 @@ func New(cfg Config) (*Client, error) {
 	c := &Client{
 		cfg: cfg, conns: make(map[string]*grpc.ClientConn), links: make(map[string]*link),
 		at: cfg.Endpoints[0], nodes: make(map[uint64]string), bad: make(map[string]badness),
-		choosing: make(chan struct{}, 1),
+		choosing: make(chan struct{}, 1), dialed: make(map[string]time.Time),
 	}
 	if cfg.Cluster != "" {
 		c.cluster.Store(&cfg.Cluster)
@@ -119,11 +129,14 @@ func (c *Client) conn(address string) (*grpc.ClientConn, error) {
 		return nil, ErrClosed
 	}
 	if conn := c.conns[address]; conn != nil {
+		if conn.GetState() == connectivity.Idle {
+			c.dialed[address] = time.Now()
+		}
 		return conn, nil
 	}
 	conn, err := c.dial(address)
 	if err == nil {
-		c.conns[address] = conn
+		c.conns[address], c.dialed[address] = conn, time.Now()
 	}
 	return conn, err
 }
@@ -140,7 +153,7 @@ func (c *Client) dial(address string) (*grpc.ClientConn, error) {
 	conn, err := grpc.NewClient("passthrough:///"+address, proxy,
 		grpc.WithTransportCredentials(creds), grpc.WithDisableServiceConfig(),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTime, PermitWithoutStream: true}),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickBackoff, MinConnectTimeout: time.Second}),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickBackoff, MinConnectTimeout: connectTimeout}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(4<<20), grpc.WithInitialConnWindowSize(4<<20))
 	if err != nil {
@@ -149,8 +162,19 @@ func (c *Client) dial(address string) (*grpc.ClientConn, error) {
 	return conn, nil
 }
 
+// slowToConnect connects, and reports whether the attempt outlasts its head start. The node is then dead or distant, so
+// the caller should try other nodes while the attempt continues.
+func (c *Client) slowToConnect(ctx context.Context, address string, conn *grpc.ClientConn) bool {
+	c.mu.Lock()
+	ctx, cancel := context.WithDeadline(ctx, c.dialed[address].Add(headStart))
+	c.mu.Unlock()
+	defer cancel()
+	conn.Connect()
+	return !conn.WaitForStateChange(ctx, connectivity.Idle) || !conn.WaitForStateChange(ctx, connectivity.Connecting)
+}
+
 // Any calls f for each node in turn, starting with the current one, until f succeeds or returns an error other than a
-// connection failure. It returns the last error.
+// connection failure. Nodes that are slow to connect come last. It returns the last error.
 func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc.ClientConn) error) error {
 	if err := c.chooseCluster(ctx); err != nil {
 		return err
@@ -159,17 +183,24 @@ func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc
 	list := append([]string{c.at}, c.cfg.Endpoints...)
 	c.mu.Unlock()
 	var last error
-	for k, address := range list {
-		if k > 0 && slices.Contains(list[:k], address) {
+	for k, firstPass := 0, len(list); k < len(list); k++ {
+		address := list[k]
+		if k < firstPass && slices.Contains(list[:k], address) {
 			continue
 		}
 		conn, err := c.Conn(address)
 		if err != nil {
 			return err
 		}
+		if k < firstPass && c.slowToConnect(ctx, address, conn) {
+			list = append(list, address)
+			continue
+		}
 		verified, err := c.verify(ctx, conn)
 		if err == nil {
 			err = f(verified, conn)
+		} else if k >= firstPass && last != nil {
+			continue // a dead node must not hide the error of a node that responded
 		}
 		if last = err; last == nil || !unreachable(last) || ctx.Err() != nil {
 			return last
@@ -230,7 +261,8 @@ func (c *Client) failed(l *link) {
 		return // somebody has gone on already
 	}
 	pause := badFor
-	if !l.answered.Swap(false) { // since it failed last: a link that leads nowhere any more need not break
+	answered := l.answered.Swap(false) // since it failed last: a link that leads nowhere any more need not break
+	if !answered && time.Since(c.dialed[l.address]) > connectTimeout {
 		pause = min(max(badFor, 2*c.bad[l.address].pause), badForLong)
 	}
 	c.bad[l.address] = badness{time.Now().Add(pause), pause}

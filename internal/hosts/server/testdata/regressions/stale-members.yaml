@@ -14,5 +14,5 @@ timeline:
   - {during: 15s..40s, clock: {drift: -50%}, on: n1}
   - {at: 27500ms, run: add, on: n2}
   - {at: 27500ms, run: demote, on: n2}
-  - {at: 33s, run: promote, on: n1}
+  - {at: 31500ms, run: promote, on: n1}
   - {at: 29s, run: remove, on: n1}
