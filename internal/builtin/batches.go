@@ -8,6 +8,7 @@ import (
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
+	"raftsim/raft/snapshot"
 	"raftsim/raft/wal"
 )
 
@@ -64,7 +65,7 @@ func (b *batched) Request(client nodeenv.ClientID, q *kv.Request) {
 }
 
 func (b *batched) Synced(t wal.SyncTicket, err error) {
-	b.handle(false, func() { b.Replica.Synced(t, err) })
+	b.handle(t >= snapshot.FirstTicket, func() { b.Replica.Synced(t, err) })
 }
 
 func (b *batched) TransferLeadership(to raftdef.NodeID) error {
@@ -75,8 +76,8 @@ func (b *batched) TransferLeadership(to raftdef.NodeID) error {
 // handle passes one input to the replica, and leaves the batch open if another input is waiting.
 //
 // The checks compare a message with its sender's state when it leaves. So a batch ends where that state would become
-// outdated: before a later term, after the node has changed its role by itself, after a request for a pre-vote (last),
-// and after any input that may send TimeoutNow.
+// outdated: before a later term, after the node has changed its role by itself, after a request for a pre-vote, and
+// after any input that may send TimeoutNow. It also ends at a snapshot's sync, after which the store lags the core.
 func (b *batched) handle(last bool, input func()) {
 	next, timer, waiting := b.env.NextInput()
 	role, term := b.Core().Role(), b.Core().Term()

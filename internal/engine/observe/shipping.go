@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/internal/util/private"
 	"raftsim/raft/raftdef"
 )
 
@@ -45,7 +44,7 @@ type snapshotted interface{ LatestSnapshot() raftdef.Index }
 // compacts checks at the end of a run that a log has at most snapshot_keep of the entries that its snapshot covers.
 func (p *promises) compacts(n *Node) {
 	r, ok := p.w.world.Process(n.ID).(snapshotted)
-	if inBatch := private.In[bool](r); !ok || inBatch { // a node compacts at the end of its batch
+	if !ok {
 		return
 	}
 	latest, keep := r.LatestSnapshot(), n.mostKept
