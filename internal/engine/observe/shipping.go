@@ -1,8 +1,6 @@
 package observe
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 )
@@ -26,6 +24,9 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
+	if from.firstSent.term != now.term {
+		from.firstSent = now
+	}
 	if now.by == was.by && now.term == was.term && now.index == was.index {
 		n.shipping.changed = now.changed
 		return // the boot stays that in which it began: of a later one the leader may have yet to hear
@@ -48,18 +49,15 @@ func (p *promises) compacts(n *Node) {
 		return
 	}
 	latest, keep := r.LatestSnapshot(), n.mostKept
-	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest && !p.mayRetain(n) {
+	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest && !n.mayRetain() {
 		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
 	}
 }
 
 // mayRetain reports whether a node leads, and its log begins at or after a snapshot that it has sent in this term. The
 // receiver may still need those entries.
-func (p *promises) mayRetain(leader *Node) bool {
-	s := &leader.Seen
-	return s.Role == raftdef.Leader && slices.ContainsFunc(p.w.all, func(n *Node) bool {
-		return n.shipping.by == leader.ID && n.shipping.term == s.Term && n.shipping.index <= s.Base
-	})
+func (n *Node) mayRetain() bool {
+	return n.Seen.Role == raftdef.Leader && n.firstSent.term == n.Seen.Term && n.firstSent.index <= n.Seen.Base
 }
 
 // precedes judges a node whose log begins later, since a snapshot is on the disk. The log has known the snapshot's term before: otherwise the next
