@@ -26,8 +26,8 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 		"no progress":       {then: func(l *link) { reply(l, stalled, InstallReply{}) }, want: all},
 		"installed":         {then: func(l *link) { reply(l, stalled, InstallReply{Done: true}) }, want: sent},
 		"entries are gone":  {then: func(l *link) { l.v.log.compact(sent + 1) }, want: all},
-		"below the bound":   {then: func(l *link) { l.write(50) }, want: sent},
-		"beyond the bound":  {then: func(l *link) { l.write(60) }, want: all + 60},
+		"below the bound":   {then: func(l *link) { l.write(8) }, want: sent},
+		"beyond the bound":  {then: func(l *link) { l.write(10) }, want: all + 10},
 		"larger snapshot":   {then: func(l *link) { l.write(60).snapshot.Data = make([]byte, 80<<10) }, want: sent},
 		"takes entries": {want: 15, then: func(l *link) {
 			reply(l, 0, InstallReply{Done: true})
@@ -43,10 +43,10 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 			l.heartbeat()
 			l.v.now += stalled
 		}},
-		"second snapshot gets longer": {want: all, then: func(l *link) {
+		"second snapshot doubles the limits": {want: all, then: func(l *link) {
 			l.compact()
 			reply(l, stalled, InstallReply{Done: true})
-			l.write(1).drain()
+			l.write(30).drain()
 			l.v.now += 2*stalled - 1
 		}},
 	} {
