@@ -54,10 +54,11 @@ func (p *promises) compacts(n *Node) {
 	}
 }
 
-// mayRetain reports whether a node leads, and its log begins at or after a snapshot that it has sent in this term. The
-// receiver may still need those entries.
+// mayRetain reports whether a node leads, and has compacted its log for a snapshot that it has sent in this term. The
+// receiver may still need any later entry, because an acknowledgement within snapshot_keep also ends the transfer.
 func (n *Node) mayRetain() bool {
-	return n.Seen.Role == raftdef.Leader && n.firstSent.term == n.Seen.Term && n.firstSent.index <= n.Seen.Base
+	s := &n.Seen
+	return s.Role == raftdef.Leader && n.firstSent.term == s.Term && n.firstSent.index <= s.Base+n.mostKept
 }
 
 // precedes judges a node whose log begins later, since a snapshot is on the disk. The log has known the snapshot's term before: otherwise the next
