@@ -73,6 +73,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
 	h.net.SetTap(config.Tap)
 	h.net.Forward, h.net.Redirect, h.net.ExtraAddrs = config.Forward, config.Redirect, config.ExtraAddrs
+	h.net.LossResets = config.LossResets
 	if err := h.mountAll(); err != nil {
 		return nil, err
 	}

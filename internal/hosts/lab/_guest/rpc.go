@@ -1,5 +1,6 @@
 // This file replaces the course's package labrpc. Calls travel over TCP in the format of net/rpc, which raftsim
-// decodes. A connection carries one call at a time, so calls are delayed, reordered and lost independently.
+// decodes. A connection carries one call at a time, so calls are delayed, reordered and lost independently. A lost
+// packet is not repaired: the simulated kernel resets its connection instead.
 
 package labrpc
 
@@ -118,7 +119,7 @@ func (e *ClientEnd) Call(method string, args, reply any) bool {
 		return true
 	}
 	broken := []*stream{s}
-	if time.Now().Before(deadline) { // the peer has restarted, so each idle connection would lose a further call
+	if time.Now().Before(deadline) { // if the peer has restarted, each idle connection would lose a further call
 		broken, e.idle = append(broken, e.idle...), nil
 	}
 	e.mu.Unlock()

@@ -53,6 +53,9 @@ type Stack struct {
 	Redirect func(netip.AddrPort) netip.AddrPort
 	// ExtraAddrs are further addresses of the host.
 	ExtraAddrs []netip.Addr
+	// LossResets makes a loss final: a retransmission resets its connection unless the original has arrived. A link that
+	// only delays packets delivers the original first.
+	LossResets bool
 
 	traits traits
 	env    Env
@@ -104,7 +107,7 @@ func (n *Stack) Deliver(p *Packet) {
 			return
 		}
 	}
-	if p.flags == flagSYN {
+	if p.flags == flagSYN && !(n.LossResets && p.resent) {
 		if s := n.receiver(flow{p.To, p.From}, false); s != nil {
 			s.receiveSYN(p)
 			return
