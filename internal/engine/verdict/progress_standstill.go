@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/raft/raftdef"
 )
 
@@ -32,9 +33,7 @@ func (c *commitWatch) expired(p *progress) bool {
 	lags := func(id raftdef.NodeID) bool {
 		return id != leader && (p.wire(id).Term != led.Term || p.wire(id).Acked < led.Last)
 	}
-	// A decoded commit index may be one too low.
-	if led.IndexesKnown && led.CommitKnown && led.LastTerm == led.Term && led.Commit+1 < led.Last &&
-		!slices.ContainsFunc(p.nodes, lags) {
+	if led.LastTerm == led.Term && observe.Uncommitted(led, led.Last) && !slices.ContainsFunc(p.nodes, lags) {
 		*c = commitWatch{led.Term, led.Commit, now}
 	}
 	return false

@@ -88,8 +88,8 @@ func (p *progress) wireStall() stall {
 	if len(stalls) > 0 {
 		return p.foremost(stalls)
 	}
-	// A leader cannot commit entries of earlier terms alone. A decoded commit index may be one too low.
-	if led.IndexesKnown && led.CommitKnown && p.target.entryTerm == led.Term && led.Commit+1 < p.target.index {
+	// A leader cannot commit entries of earlier terms alone.
+	if p.target.entryTerm == led.Term && observe.Uncommitted(led, p.target.index) {
 		if led.LedAt-led.AnnouncedAt > p.r.scenario.Cluster.ElectionTimeout.Max {
 			p.exempt(exemptCommitHidden)
 			return stall{}
