@@ -163,6 +163,7 @@ func startElection(x *sweepTrial) func() bool {
 
 func startWrite(x *sweepTrial) func() bool {
 	call := x.d.PutKey(x.leader, driver.ContestedKey)
+	x.firstWrite = watchWrites(x.d, x.leader, call)
 	if x.Backlog > 0 {
 		x.relayed = x.d.Put(x.target)
 	}

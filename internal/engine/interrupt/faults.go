@@ -73,7 +73,7 @@ func sweepFaults() []sweepFault {
 			name: interruption.Stall, kind: subject.FaultPause, needs: capability.ThreadStalls, outcome: fileop.Stall,
 			fits: canStall, inject: deposeDuringStall, follow: outlastStall,
 		},
-		{name: interruption.Lose, kind: subject.FaultLoss, fits: canLose, inject: interceptMessage, follow: loseMessage},
+		{name: interruption.Lose, kind: subject.FaultLoss, fits: canLose, inject: interceptMessages, follow: loseMessages},
 		prolonged(isolation(interruption.OutageLeader, leader)),
 		prolonged(targetIsolation(interruption.OutageTarget)),
 	}

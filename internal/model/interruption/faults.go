@@ -213,6 +213,8 @@ func (w weighing) failedCall() []*aspect {
 	kind := &aspect{aspectKey: aspectKey{Trial{Fault: w.Fault}, w.step.Message}, weight: newSite}
 	if w.step.Repeated {
 		kind.weight = unit
+	} else if w.StartsLoneWrite(w.Step) { // no other trial loses the replies of a majority
+		kind.weight = 2 * newSite
 	}
 	return []*aspect{
 		kind, w.of(ownStep*unit*w.share(), Trial{Fault: w.Fault}), w.of(w.weight()/2, Trial{Step: w.Step, Fault: w.Fault}),

@@ -229,6 +229,11 @@ func Parse(path string) (Trial, error) {
 	return t, nil
 }
 
+// StartsLoneWrite reports whether a step of the trial is the start of a write that no other follows.
+func (t Trial) StartsLoneWrite(step string) bool {
+	return t.Activity == Write && t.Backlog == 0 && step == Start
+}
+
 // Joiners returns the number of nodes that the trial needs beyond the initial members.
 func (t Trial) Joiners() int { return Named(t.Activity).Joiners + Named(t.Then).Joiners }
 

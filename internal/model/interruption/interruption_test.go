@@ -109,3 +109,17 @@ func TestRelockIsStalledDuringAWrite(t *testing.T) {
 		require.Equal(t, Write, Plan(recordings, nil, seed, 1)[0].Activity)
 	}
 }
+
+func TestEveryPlanLosesTheRepliesToALoneWrite(t *testing.T) {
+	var recordings []*Report
+	for _, name := range Names() {
+		steps := []Step{{Name: "target-sends-ack-to-leader", Message: name, Typical: true, Faults: Faults()}}
+		if name == Write {
+			steps = append(steps, Step{Name: Start, Faults: []string{Lose}})
+		}
+		recordings = append(recordings, &Report{Trial: Trial{Activity: name}, Steps: steps})
+	}
+	for seed := range uint64(20) {
+		require.Contains(t, Plan(recordings, nil, seed, 7), Trial{Activity: Write, Step: Start, Fault: Lose})
+	}
+}
