@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -37,6 +38,8 @@ const (
 	// timeoutSamples is the number of equal timeouts that count as proof. A timer with only two values, the least that
 	// randomizes anything, gives that many by chance once in 30,000 runs.
 	timeoutSamples = 16
+	// jitterSamples is that number for timeouts that differ by jitter, of which lateTicks may be far from the others.
+	jitterSamples, lateTicks = 48, 4
 )
 
 var (
@@ -119,7 +122,29 @@ func compareFollowers(d *situation.Tester) {
 	})
 }
 
-// compareElections isolates a follower until the intervals between its elections differ. Timeouts that are drawn once
+func median(durations []time.Duration) time.Duration {
+	return slices.Sorted(slices.Values(durations))[len(durations)/2]
+}
+
+// outliers counts the durations that are more than a distance from their median.
+func outliers(durations []time.Duration, distance time.Duration) int {
+	middle := median(durations)
+	near := func(d time.Duration) bool { return (d - middle).Abs() <= distance }
+	return len(slices.DeleteFunc(slices.Clone(durations), near))
+}
+
+// scattered reports whether more gaps are far apart than the jitter of a polling loop explains. A loop that polls
+// seldom gives a random timer only a few values, of which one may be the most common by far.
+func scattered(gaps []time.Duration, tolerance time.Duration) bool {
+	return outliers(gaps, 3*tolerance) > lateTicks
+}
+
+// onlyJitter reports whether gaps cluster around one value. A narrow random range is not scattered, but has no peak.
+func onlyJitter(gaps []time.Duration, tolerance time.Duration) bool {
+	return len(gaps) >= jitterSamples && !scattered(gaps, tolerance) && outliers(gaps, 2*tolerance/3) <= len(gaps)/2
+}
+
+// compareElections isolates a follower, and compares the intervals between its elections. Timeouts that are drawn once
 // still differ between nodes, and usually elect a leader, so they are a warning.
 func compareElections(d *situation.Tester) {
 	leader := d.Settle()
@@ -143,13 +168,18 @@ func compareElections(d *situation.Tester) {
 	hasty := func() bool { return mean(gaps) < prompt }
 	waitedTwice := func() bool { return len(gaps) >= 2 && slices.Sorted(slices.Values(gaps))[len(gaps)-2] >= prompt }
 	unread := from
-	decided := d.Until(d.Timeouts(2*timeoutSamples), func() bool {
-		if d.Trace().First(unread, func(e *trace.Event) bool { return e.Campaigns(id) }) != nil {
-			gaps = electionGaps(d.Trace(), from, id, leader, v.Term)
-		}
-		unread = d.Trace().Mark()
-		return len(gaps) >= timeoutSamples || waitedTwice() && spread(gaps) > timerTolerance(d) && !hasty()
-	})
+	sample := func(most int, enough func() bool) bool {
+		return d.Until(d.Timeouts(2*most), func() bool {
+			news := d.Trace().First(unread, func(e *trace.Event) bool { return e.Campaigns(id) }) != nil
+			if news {
+				gaps = electionGaps(d.Trace(), from, id, leader, v.Term)
+			}
+			unread = d.Trace().Mark()
+			return news && (len(gaps) >= most || enough())
+		})
+	}
+	differ := func() bool { return waitedTwice() && spread(gaps) > timerTolerance(d) && !hasty() }
+	decided := sample(timeoutSamples, differ)
 	if hidesElections(d.Trace(), from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
 		gaps[0] > d.Timeouts(5)/4 {
 		d.Cannot("the candidate's requests wait for earlier calls, so they do not show its timeouts", candidateTimeouts)
@@ -169,13 +199,24 @@ func compareElections(d *situation.Tester) {
 	case hasty():
 		d.Fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: timers.Rounded(mean(gaps))})
 	case spread(gaps) <= timerTolerance(d):
-		f := failure.Fields{
-			Node: id, Count: uint64(len(gaps)), Duration: timers.Rounded(gaps[0]), OtherText: "in a row were equal",
+		warnOfRepeats(d, id, gaps, "equal", "exactly")
+	case d.Subject.Capabilities().Has(capability.OpaqueEvents): // only a program's timers have jitter
+		sample(jitterSamples, func() bool { return scattered(gaps, timerTolerance(d)) })
+		// As above, requests may show the timeout of a call, or rounds of pre-votes, instead of elections.
+		if onlyJitter(gaps, timerTolerance(d)) && !hidesElections(d.Trace(), from, id, leader) &&
+			median(gaps) <= d.Timeouts(5)/4 && d.Trace().Node(id).Term >= v.Term+jitterSamples-lateTicks {
+			warnOfRepeats(d, id, gaps, "equal apart from jitter", "about")
 		}
-		d.Warn(timers.TimeoutsRepeat, f, fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,
-			gaps[0].Round(time.Millisecond), measureFailover(d)))
 	}
 	d.Saw(candidateTimeouts, 1)
+}
+
+func warnOfRepeats(d *situation.Tester, id raftdef.NodeID, gaps []time.Duration, were, precision string) {
+	f := failure.Fields{
+		Node: id, Count: uint64(len(gaps)), Duration: timers.Rounded(median(gaps)), OtherText: "in a row were " + were,
+	}
+	d.Warn(timers.TimeoutsRepeat, f, fmt.Sprintf("%v campaigns %s every %v, so a split vote can repeat%s", id, precision,
+		median(gaps).Round(time.Millisecond), measureFailover(d)))
 }
 
 // hidesElections reports whether a candidate's requests to a peer have skipped a term since a mark.
