@@ -80,6 +80,9 @@ func (p *Progress) text() string {
 // Took says how much was done, and in what time.
 func (p *Progress) Took(interrupted bool) string {
 	done := phrase.Count(p.done, "run")
+	if interrupted && p.stage != "" { // the later stages have not been planned
+		return fmt.Sprintf("interrupted after %s in %.1fs, in %s", done, time.Since(p.begun).Seconds(), p.stage)
+	}
 	if p.Incomplete() {
 		done = fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
 	}

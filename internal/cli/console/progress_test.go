@@ -120,3 +120,11 @@ func TestEstimateCoversAllStages(t *testing.T) {
 		require.Equal(t, "stage 3 of 7, 1 run, about 40 seconds left: x", p.text())
 	})
 }
+
+func TestInterruptedStageIsNamed(t *testing.T) {
+	p := NewProgress(Streams{Err: &bytes.Buffer{}}, 2)
+	p.SetStage(4, 8, 311)
+	p.Step("calm", false)
+	p.Stop()
+	require.Regexp(t, `^interrupted after 1 run in \S+, in stage 4 of 8$`, p.Took(true))
+}
