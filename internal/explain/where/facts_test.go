@@ -181,7 +181,7 @@ func TestBothSendsOnTheApplyChannelAreShown(t *testing.T) {
 
 func TestHolderOfAStuckMutexMayHaveReturned(t *testing.T) {
 	e := newExample(t, nil)
-	var awaited []string
+	var awaited []mutex
 	stuck := func() mutex {
 		m, _, _ := stuckMutex(e.history.nodes[1].records, awaited)
 		return m
@@ -192,7 +192,7 @@ func TestHolderOfAStuckMutexMayHaveReturned(t *testing.T) {
 	e.run(2, "old<call leave<call wake")
 	e.run(3, "lock")
 	require.Zero(t, stuck(), "no goroutine is known to wait")
-	awaited = []string{"mu"}
+	awaited = []mutex{{field: "mu"}}
 	acquired, last := holderOf(e.passages[0].Lines, stuck())
 	require.Equal(t, []int{2, lineNamed("lock"), lineNamed("leave")}, []int{acquired.Task, acquired.Number, last.Number})
 	e.run(2, "unlock")
@@ -252,7 +252,7 @@ func TestStuckMutexMayShareItsNameWithAnother(t *testing.T) {
 	e.run(1, "defer operand block")
 	e.run(2, "ask")
 	e.run(9, "lock-of-server unlock-of-server")
-	stuck, _, _ := stuckMutex(e.history.nodes[1].records, []string{"mu"})
+	stuck, _, _ := stuckMutex(e.history.nodes[1].records, []mutex{{field: "mu"}})
 	require.Equal(t, "rf", stuck.owner)
 	_, last := holderOf(e.passages[0].Lines, stuck)
 	require.Equal(t, lineNamed("block"), last.Number)

@@ -3,6 +3,7 @@ package where
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"raftsim/internal/linux/source"
 )
@@ -17,6 +18,8 @@ func (m mutex) covers(other mutex) bool {
 	return m == other || m == mutex{directory: other.directory, field: other.field}
 }
 
+func (m mutex) sameField(other mutex) bool { return m.field == other.field }
+
 // mutexIn returns the mutex that a line of a file uses. Its field is "" if there is none.
 func (s *syntax) mutexIn(file string) mutex {
 	return mutex{path.Dir(file), s.mutex.owner, s.mutex.field}
@@ -25,14 +28,14 @@ func (s *syntax) mutexIn(file string) mutex {
 // stuckMutex returns the awaited mutex that has been stuck longest, and the events in which it was last acquired.
 // Methods may name their receiver differently, so owners count only if that finds none: two types may share a field's
 // name.
-func stuckMutex(records []record, awaited []string) (stuck mutex, first, last uint64) {
+func stuckMutex(records []record, awaited []mutex) (stuck mutex, first, last uint64) {
 	if stuck, first, last = stuckMutexBy(records, awaited, false); last != 0 {
 		return stuck, first, last
 	}
 	return stuckMutexBy(records, awaited, true)
 }
 
-func stuckMutexBy(records []record, awaited []string, owners bool) (stuck mutex, first, last uint64) {
+func stuckMutexBy(records []record, awaited []mutex, owners bool) (stuck mutex, first, last uint64) {
 	const margin = 8 // the holder may have asked for the mutex before other tasks had it
 	uses, released := map[mutex][]record{}, map[mutex]int{}
 	var all []mutex
@@ -41,7 +44,7 @@ func stuckMutexBy(records []record, awaited []string, owners bool) (stuck mutex,
 		if !owners {
 			m.owner = ""
 		}
-		if uses[m] == nil && m.field != "" && slices.Contains(awaited, m.field) {
+		if uses[m] == nil && m.field != "" && slices.ContainsFunc(awaited, m.sameField) {
 			all = append(all, m)
 		}
 		uses[m] = append(uses[m], r)
@@ -128,6 +131,31 @@ func lockAbove(line *Line, m mutex) *Line {
 		return nil
 	}
 	return &above
+}
+
+// heldAt returns the line at which a frame's function has acquired one of some mutexes on every path to the frame, or
+// nil. The last acquisition in a trace may be that of another reader, or of another mutex with the same name.
+func heldAt(frame Line, awaited []mutex) *Line {
+	s := frame.read()
+	for indent, exits := s.indent, false; !s.header && frame.file != nil && frame.Number > 1; {
+		frame.Number, frame.Text = frame.Number-1, frame.file.Line(frame.Number-1)
+		s = frame.read()
+		if s.end == 0 { // the line is outside any statement
+			continue
+		}
+		if s.indent < indent && strings.Contains(s.code, "func(") { // a closure may run in another goroutine
+			break
+		}
+		nested, concerned := s.indent > indent, slices.Contains(awaited, s.mutexIn(frame.File))
+		indent, exits = min(indent, s.indent), nested && (exits || s.exit)
+		if concerned && s.acquires && !nested {
+			return &frame
+		}
+		if concerned && s.releases && !s.acquires && !s.defers && !exits {
+			break
+		}
+	}
+	return nil
 }
 
 // addLockHolder adds the facts of the passage of findLockHolder, once that has its path.

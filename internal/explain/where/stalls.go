@@ -148,8 +148,18 @@ func (q *inquiry) ofStuckProgram(d *narrative.Diagnosis, focus []*step) *Report 
 	return report
 }
 
-// addBlocked adds the line of the first goroutine that blocks or spins.
+// addBlocked adds the holder of an awaited mutex if a stack shows it, or else the first goroutine that blocks or spins.
 func (q *inquiry) addBlocked() {
+	for _, g := range q.blocked {
+		top := g.line(q.finder)
+		for _, frame := range top.stack() {
+			if lock := heldAt(*frame, q.awaitedMutexes()); lock != nil && g.state != onCondition {
+				q.acts = append(q.acts, fact{in: q.passages[0], line: top, role: Holds, callers: 3},
+					fact{in: q.passages[0], line: *lock, role: Locks})
+				return
+			}
+		}
+	}
 	g, role := q.blocked[slices.IndexFunc(q.blocked, (*group).blocks)], isBlocked
 	if g.state == spinning {
 		role = spins
@@ -157,14 +167,14 @@ func (q *inquiry) addBlocked() {
 	q.acts = append(q.acts, fact{in: q.passages[0], line: g.line(q.finder), role: role, callers: 1})
 }
 
-// awaitedMutexes returns the fields of the mutexes for which goroutines are known to wait.
-func (q *inquiry) awaitedMutexes() (fields []string) {
+// awaitedMutexes returns the mutexes for which goroutines are known to wait.
+func (q *inquiry) awaitedMutexes() (awaited []mutex) {
 	for _, g := range q.blocked {
-		if g.state == onMutex {
-			fields = append(fields, new(g.line(q.finder)).read().mutex.field)
+		if line := g.line(q.finder); g.state == onMutex {
+			awaited = append(awaited, new(line.read()).mutexIn(line.File))
 		}
 	}
-	return fields
+	return awaited
 }
 
 // appliers returns the goroutines of a node that wait for a signal, or in a function named after applying, unless they
