@@ -12,6 +12,9 @@ var (
 		"{node} gave its service a snapshot of {bytes} bytes that no service has written", "")
 	SnapshotErased = define("state-machine-safety", "snapshot-erased", 0, RuleRestore,
 		"{node} saved an empty snapshot over its earlier one, restarted, and began to apply at index {index}", "")
+	SnapshotLost = define("state-machine-safety", "snapshot-lost", 0, RuleRestore,
+		"{node} installed the snapshot of index {last}, restarted without it, and applied index {index} after index "+
+			"{applied}", "")
 	WrongStartIndex = define("state-machine-safety", "wrong-start-index", 0, RuleSameCommands,
 		"{node} applied a command at index {index}, for which Start had returned index {other_index}", "")
 	TwoClaimLeadership = define("election-safety", "two-claim-leadership", 0, RuleOneLeader,

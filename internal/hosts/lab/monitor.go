@@ -22,8 +22,9 @@ type monitor struct {
 	waiting map[raftdef.NodeID][]string
 	// erased holds the nodes that have saved an empty snapshot over another.
 	erased map[raftdef.NodeID]bool
-	// restored holds the index of the snapshot that a node has applied since its last entry, or 0.
-	restored map[raftdef.NodeID]raftdef.Index
+	// restored holds the index of the snapshot that a node has applied since its last entry, or 0. installed holds
+	// the highest such index of all its boots.
+	restored, installed map[raftdef.NodeID]raftdef.Index
 	// leaders holds the node whose GetState has claimed each term.
 	leaders  map[raftdef.Term]raftdef.NodeID
 	versions *versions
@@ -44,7 +45,7 @@ func newMonitor() server.Monitor {
 	m := &monitor{
 		first: map[int64]application{}, waiting: map[raftdef.NodeID][]string{}, erased: map[raftdef.NodeID]bool{},
 		restored: map[raftdef.NodeID]raftdef.Index{}, leaders: map[raftdef.Term]raftdef.NodeID{}, versions: newVersions(),
-		panics: panicWatch{},
+		installed: map[raftdef.NodeID]raftdef.Index{}, panics: panicWatch{},
 	}
 	return m.check
 }
@@ -111,6 +112,10 @@ func (m *monitor) checkRaft(node raftdef.NodeID, line report, faults *fault.Reco
 		first := cmp.Or(m.first[index], own)
 		if previous == 0 && index > 1 && m.erased[node] { // it has restarted without a snapshot
 			e.Kind = failure.SnapshotErased
+		} else if had := m.installed[node]; previous < int64(had) && int64(had) < index && had > 0 {
+			// Only a restart takes the service back, and the Raft still relies on that snapshot.
+			e.Kind, f.Last = failure.SnapshotLost, had
+			*f = failure.Formerly(*f, failure.AppliedOutOfOrder)
 		} else if index != previous+1 {
 			e.Kind, f.Last = failure.AppliedOutOfOrder, m.restored[node]
 		} else if first.command != own.command {
@@ -126,6 +131,7 @@ func (m *monitor) checkRaft(node raftdef.NodeID, line report, faults *fault.Reco
 		} else if index < previous {
 			e.Kind = failure.SnapshotOutdated
 		}
+		m.installed[node] = max(m.installed[node], m.restored[node])
 	case line.matches("unreadable snapshot of %d bytes", &f.Bytes):
 		e.Kind = failure.SnapshotUnreadable
 	case line.matches("Start returned index %d for entry %d", &claimed, &index):

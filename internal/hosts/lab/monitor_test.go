@@ -98,3 +98,21 @@ func TestOldReplyIsReportedOnce(t *testing.T) {
 		`Call("Raft.AppendEntries") kept an old value in the reply's field Success`)
 	require.NoError(t, check(2, "[lab] old reply: Raft.RequestVote VoteGranted", faults))
 }
+
+func TestRestartWithoutTheInstalledSnapshot(t *testing.T) {
+	for line, want := range map[string]*failure.Kind{
+		`applied 10 after 0: ""`: failure.SnapshotLost,
+		`applied 10 after 4: ""`: failure.SnapshotLost, // it has an older one
+		`applied 1 after 0: ""`:  nil,                  // it has kept its log
+		`applied 3 after 0: ""`:  failure.AppliedOutOfOrder,
+		`applied 11 after 9: ""`: failure.AppliedOutOfOrder,
+	} {
+		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
+		require.ErrorIs(t, check(1, "[lab] restored snapshot 9 with index 9 after 6", faults), server.ErrApplied)
+		err := check(1, "[lab] "+line, faults)
+		require.Same(t, want, kindOf(t, err), line)
+		if found, _ := errors.AsType[*failure.Error](err); want == failure.SnapshotLost {
+			require.True(t, failure.WasNamed(&found.Fields, "state-machine-safety/applied-out-of-order"))
+		}
+	}
+}
