@@ -70,8 +70,9 @@ type Failure struct {
 	// determines them.
 	Code   string         `json:"code,omitempty"`
 	Fields failure.Fields `json:"fields,omitzero"`
-	// Site is the location of a panic and its caller.
-	Site string `json:"site,omitempty"`
+	// Site is the location of a panic and its caller. Handler is the RPC handler on its stack, if any.
+	Site    string `json:"site,omitempty"`
+	Handler string `json:"handler,omitempty"`
 	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string `json:"faults,omitempty"`
 	// Situations is the result of [triage.Situations].
@@ -338,7 +339,8 @@ func newFailure(place uint64, r *scenarios.Result, complete func(cmdline.Command
 		Place: place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
 		Events: r.Events, parts: textParts{Detail: r.Detail}, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
-		After: r.After, LostFiles: r.LostFiles, Losses: r.Losses, Situations: triage.Situations(r),
+		Handler: s.Handler,
+		After:   r.After, LostFiles: r.LostFiles, Losses: r.Losses, Situations: triage.Situations(r),
 	}
 	f.setCommands(complete(verdict.ReplayCommand(r)), complete(verdict.ShrinkCommand(r)))
 	for _, role := range r.Roles {

@@ -18,7 +18,7 @@ func SymptomOf(f *Failure) triage.Symptom {
 	return triage.Symptom{
 		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line, Detail: f.parts.Detail,
 		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
-		Path: cmp.Or(f.origin, ReplayOf(f).Scenario), Seed: f.Seed,
+		Path: cmp.Or(f.origin, ReplayOf(f).Scenario), Seed: f.Seed, Handler: f.Handler,
 	}
 }
 

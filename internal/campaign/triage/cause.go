@@ -27,8 +27,8 @@ type Cause struct {
 	Library string
 	// Storage tells apart the ways in which a node has come to forget its state.
 	Storage failure.StorageClass
-	// Site locates a crash; see [signature.Site].
-	Site string
+	// Site and Handler locate a crash; see [signature.Site] and [signature.Handler].
+	Site, Handler string
 	// Message is the normalized message of a failure without a code.
 	Message string
 	// Scenario is set for expectations such as counts, which mean something different in every scenario.
@@ -52,6 +52,8 @@ type Symptom struct {
 	Faults []string
 	// Reads is the scenario's read mode, or "" if it is unknown.
 	Reads string
+	// Handler only separates the bugs of one result. Known entries and saved failures match without it.
+	Handler string `json:"-"`
 }
 
 // scenarioOf returns the name of a run's scenario, without the seed that a generator appended to its own name.
@@ -67,7 +69,7 @@ func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
 		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
 		Line: r.Line(), Scenario: scenarioOf(r), Reads: r.Reads, Path: verdict.ReplayCommand(r).Scenario, Seed: r.Seed,
-		Detail: r.Detail,
+		Detail: r.Detail, Handler: signature.Handler(r.Stack),
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {
@@ -96,14 +98,14 @@ func FormerSymptoms(s Symptom) (former []Symptom) {
 // Cause returns the group that the symptom belongs to.
 func (s Symptom) Cause() Cause {
 	c := s.ExactCause()
-	if s.locatedBySite() {
-		c.Reason = ""
+	if s.LocatedBySite() {
+		c.Reason, c.Handler = "", s.Handler
 	}
 	return c
 }
 
-// locatedBySite reports whether the failure is a panic or an exception with a site. Its message may quote any state.
-func (s Symptom) locatedBySite() bool {
+// LocatedBySite reports whether the failure is a panic or an exception with a site. Its message may quote any state.
+func (s Symptom) LocatedBySite() bool {
 	k := failure.Lookup(s.Check, s.Code)
 	panicked := k == failure.Panic || k == failure.Halt && strings.Contains(s.Fields.Reason, "panic")
 	// Python's site may be in a library, which fails there for many callers.
@@ -111,7 +113,7 @@ func (s Symptom) locatedBySite() bool {
 	return s.Site != "" && (panicked || e != nil && strings.HasPrefix(s.Site, e.Own()[0].Function+" "))
 }
 
-// ExactCause is like [Symptom.Cause], but always has the reason.
+// ExactCause is like [Symptom.Cause], but always has the reason, and never the handler.
 func (s Symptom) ExactCause() Cause {
 	c := Cause{
 		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),

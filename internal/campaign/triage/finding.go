@@ -59,7 +59,7 @@ func (f *Finding) Compare(other *Finding) int {
 		cmp.Compare(f.Runs, other.Runs), cmp.Compare(f.Events, other.Events),
 		cmp.Compare(a.Check, b.Check), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Site, b.Site),
 		cmp.Compare(a.Scenario, b.Scenario), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Outside, b.Outside),
-		cmp.Compare(a.Message, b.Message), cmp.Compare(a.Storage, b.Storage))
+		cmp.Compare(a.Message, b.Message), cmp.Compare(a.Storage, b.Storage), cmp.Compare(a.Handler, b.Handler))
 }
 
 func union(a, b []string) []string {

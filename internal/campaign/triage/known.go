@@ -109,7 +109,7 @@ func sameChecks(s Symptom, reason string) bool {
 func (e *Entry) mismatch(s Symptom) string {
 	if e.Message == "" { // a message includes both
 		reason := signature.Reason(s.Check, s.Fields.Reason)
-		anyReason := e.Reason == "" && e.Site != "" && s.locatedBySite()
+		anyReason := e.Reason == "" && e.Site != "" && s.LocatedBySite()
 		if !anyReason && e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason && !sameChecks(s, e.Reason) {
 			return differentReason
 		}

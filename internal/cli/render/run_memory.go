@@ -39,7 +39,9 @@ func (r *Runner) leadWith(run *scenarios.Result) {
 // findings returns the new findings, each with its rate in its own scenario.
 func (r *Runner) findings() []*retest.Finding {
 	found := recall.FindingsOfRuns(r.campaign.Assessment, r.s.Subject)
-	if r.campaign.Seeds == nil && r.s.Subject.Capabilities().Has(capability.Costly) {
+	leading := r.campaign.Leading()
+	atOnce := leading != nil && r.campaign.EndsAtPanic(leading.Example)
+	if !atOnce && r.campaign.Seeds == nil && r.s.Subject.Capabilities().Has(capability.Costly) {
 		defer r.s.Busy("measuring how often each failure occurs")()
 		retest.Measure(r.ctx, found, r.options)
 	}

@@ -63,8 +63,8 @@ func (r *Runner) printBugs(s console.Streams, bugs []assess.Bug) (next []nextSte
 func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) []nextStep {
 	run, m := bug.Run, r.f.Mutant
 	g := r.failed.GroupOf(newFailure(s, &fuzz.Played{Result: *run}, m))
-	var explained, located bool
-	if first && r.f.Explain != nil && verdict.ShrinkCommand(run).Verb != "" && r.ctx.Err() == nil {
+	explained, located := false, first && r.campaign.EndsAtPanic(run)
+	if first && !located && r.f.Explain != nil && verdict.ShrinkCommand(run).Verb != "" && r.ctx.Err() == nil {
 		explained, located = r.f.Explain(r.s, r.table.FileOf(run), run)
 	}
 	if !explained {
