@@ -61,13 +61,16 @@ func checkSteps(test string, under *subject.Subject, text string) error {
 	case f != nil:
 		found := tester.Finding(f)
 		return errors.New(strings.TrimSpace(found.Detail + "\n" + found.Fields.Steps + "\n" +
-			signature.ShortStack(found.Stack)))
+			signature.ShortStack(found.Stack) + "\n" + direct.Unclosed(caps.Application)))
 	case limit.Reason != "":
 		return fmt.Errorf("inconclusive: %s (%s)", limit.Reason, limit.Remedy)
 	case tester.Unstable && !tester.Profile.Compared:
 		printGap(test, "the state machine's state", direct.Limit{
 			Reason: "the snapshots of one state differ, so only results were compared", Remedy: "add a Digest method",
 		})
+	}
+	if tester.Profile.ClockLimit == direct.SubtestAlone {
+		printGap(test, verdict.MachineClock, direct.SubtestAlone)
 	}
 	printGap(test, verdict.MachineInitial, tester.InitialLimit)
 	return nil

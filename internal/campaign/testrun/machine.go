@@ -17,8 +17,8 @@ func stepsTest(steps string) string {
 }
 
 // SummarizeMachine logs what several subtests together have tested of a state machine. If its state has never changed,
-// a skipped subtest says so. A gap of the clock or the initial state is printed even without -v, because it can hide a
-// whole class of bugs.
+// a skipped subtest says so. A gap of the clock or the initial state can hide a whole class of bugs, so it goes to
+// [PrintGap].
 func (r *Runner) SummarizeMachine(t *testing.T) {
 	a := r.all.Account()
 	if a.Machine.Commands == 0 || t.Failed() {
@@ -37,7 +37,7 @@ func (r *Runner) SummarizeMachine(t *testing.T) {
 	}
 }
 
-// PrintGap names a gap of a passing test, even without -v.
+// PrintGap names a gap of a passing test. go test shows it only with -v or -json, or without a package argument.
 func PrintGap(test, name, reason, remedy string) {
 	fmt.Printf("%s: not fully tested: %s: %s (%s)\n", test, name, reason, remedy)
 }

@@ -151,6 +151,7 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result, 
 	case under.Capabilities().Application != nil:
 		r.Detail += "; look in the generator for math/rand (use Turn.Draw), time.Now (use Turn.Now), map order, and " +
 			"variables that outlive a run (use NewClient)"
+		verdict.NoteUnclosed(&s.Options, &r)
 	}
 	for _, run := range []*scenarios.Result{first, second} {
 		if Failed(run) {

@@ -27,9 +27,9 @@ func (t *Tester) managed(m statemachine.Machine) statemachine.Machine {
 
 // tryClose returns the harm that a machine's own Close method does, if any. A server calls it once, when it exits, so
 // it may release something that all machines share. A machine that is in use during that call, and one that is created
-// after it, must therefore agree with one that has finished before.
-func (t *Tester) tryClose(steps []step) Limit {
-	t.defersClose = true
+// after it, must therefore agree with one that has finished before. A control passes false for closes.
+func (t *Tester) tryClose(steps []step, closes bool) Limit {
+	t.closes, t.defersClose = false, closes
 	if steps == nil {
 		var cut *Failure
 		steps, cut = t.generate(sample{commands: 200})
@@ -46,7 +46,7 @@ func (t *Tester) tryClose(steps []step) Limit {
 		}
 		snapshot, closed := t.snapshot(&before), t.Spec.New()
 		t.requireLike(&before, &closed, steps, snapshot)
-		phase, t.closes = "once a machine is closed, ", true
+		phase, t.closes = "once a machine is closed, ", closes
 		closed.Close()
 		after := t.Spec.New()
 		t.requireLike(&before, &during, steps, snapshot)

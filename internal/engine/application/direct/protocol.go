@@ -20,6 +20,8 @@ const (
 	Reference
 	// Replica executes the replica's part of one trial, under a clock that only its waits advance.
 	Replica
+	// Idle creates no machine. Like TryClose without Closes, it is a control for the rest of the user's test.
+	Idle
 )
 
 // Request is the input of a child process.
@@ -74,6 +76,12 @@ func (r *Reply) failure() *Failure {
 // Limit says why something was not tested, and what to do about it. The zero value means that it was.
 type Limit struct{ Reason, Remedy string }
 
+// SubtestAlone is the limit of trials that were complete, but may have had another machine than the parent.
+var SubtestAlone = Limit{
+	Reason: "the whole test ends early or is slow in a child process, so settings from other subtests were left out",
+	Remedy: "test the machine in a top-level test of its own",
+}
+
 // Launcher has a new child process answer a request, unless canceled reports true first. If there is no answer, it
 // returns the reason instead.
 type Launcher func(q Request, canceled func() bool) (Reply, Limit)
@@ -93,7 +101,7 @@ func Answer(spec *statemachine.Spec, q Request, host Host) (r Reply) {
 	t.Observe, t.closes, t.queries = host.Observe, q.Closes, q.Queries
 	switch q.Task {
 	case TryClose:
-		r.Limit = t.tryClose(q.Steps)
+		r.Limit = t.tryClose(q.Steps, q.Closes)
 	case Reference:
 		t.host = &host
 		r = t.answerAsReference(q.Steps)

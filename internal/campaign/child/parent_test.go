@@ -1,0 +1,187 @@
+package child_test
+
+import (
+	"flag"
+	"log"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/child"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/suite"
+)
+
+const passes, subtestAlone = `\APASS\n\z`, "not fully tested: .*other subtests.*\nPASS"
+
+var settings []string
+
+func init() {
+	add := func(s string) error {
+		settings = append(settings, s)
+		return nil
+	}
+	flag.Func("setting", "add a setting of the user's program", add)
+	flag.BoolFunc("switch", "add the setting true", add)
+}
+
+// runs reports whether the scenario was run, as it is only in the parent.
+func runs(t *testing.T, under *subject.Subject) (ran bool) {
+	suite.Scenario(t, scenario, scenarios.Options{Subject: under, Script: func(*scenarios.Run) { ran = true }})
+	return ran
+}
+
+// TestArgumentsOfUser has a bug if its arguments spell one of its traits.
+func TestArgumentsOfUser(t *testing.T) {
+	if child.Active() {
+		require.Empty(t, flag.Lookup("test.cpuprofile").Value.String())
+	}
+	runs(t, leases(has(strings.Join(slices.Concat(settings, flag.Args()), ","))))
+}
+
+func TestChildGetsTheArguments(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for args, trait := range map[string]string{
+		"-setting=a --setting b":                      "a,b",
+		"-switch -test.cpuprofile cpu -setting a b":   "true,a,b",
+		"-setting -test.list -test.paniconexit0":      "-test.list",
+		"-setting -- -test.count=1 -- -test.run=none": "--,-test.run=none",
+	} {
+		out, _ := asUser(t, t.TempDir(), "opt-in "+trait, strings.Fields("-test.run ArgumentsOfUser "+args)...)
+		require.Contains(t, out, clockBug, args)
+	}
+}
+
+func TestSubtestsOfUser(t *testing.T) {
+	if !has("opt-in") {
+		return // its wait needs a child
+	}
+	bug := has("bug")
+	t.Run("first", func(t *testing.T) {
+		if has("slow") {
+			for child.Active() {
+				time.Sleep(time.Hour)
+			}
+		} else if !runs(t, leases(false)) && has("panics") {
+			panic("no run")
+		}
+		bug = bug || has("enables")
+	})
+	t.Run("second", func(t *testing.T) {
+		t.Parallel()
+		suite.Steps(t, leases(bug), "apply 946684800\nwait 1h\napply 946684801")
+	})
+}
+
+func TestChildRunsTheSameSubtests(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, c := range []struct{ traits, args, want string }{
+		{"enables", "", clockBug},
+		{"enables", "/first|SubtestsOfUser/second", clockBug},
+		{"enables", "/second", passes},
+		{"enables", " -test.skip /first", passes},
+		{"panics", "", subtestAlone},
+		{"slow", "", subtestAlone},
+		{"panics bug", "", clockBug},
+	} {
+		t.Run(c.traits, func(t *testing.T) {
+			t.Parallel()
+			out, _ := asUser(t, t.TempDir(), "opt-in "+c.traits, strings.Fields("-test.run SubtestsOfUser"+c.args)...)
+			require.Regexp(t, c.want, out, c.args)
+		})
+	}
+}
+
+type closing struct {
+	lease
+	close func()
+}
+
+func (c *closing) Close() { c.close() }
+
+func TestCloseOfUser(t *testing.T) {
+	shared, err := os.Create(filepath.Join(t.TempDir(), "shared"))
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, shared.Close()) })
+	var open, sent atomic.Int64
+	release := func() {
+		open.Add(-1)
+		t.Log("closed")
+		log.Print("closed")
+		if has("shares") {
+			t.Log(shared.Close())
+		}
+		if has("objects") {
+			t.Error("closed too early")
+		}
+	}
+	app := subject.Application[int64, bool]{Name: "closing"}
+	app.New = func() subject.StateMachine[int64, bool] {
+		switch exhausted := open.Add(1) > 3; {
+		case exhausted && has("new-panics"):
+			panic("no connection")
+		case exhausted && has("new-exits"):
+			t.Fatal("no connection")
+		}
+		return &closing{close: release}
+	}
+	app.Generate = func(turn subject.Turn[bool]) int64 {
+		if has("varies") {
+			return 1 << (sent.Add(1) % 61)
+		}
+		return int64(turn.Serial)
+	}
+	if has("steps") {
+		suite.Steps(t, app.Subject(), "apply 1\nrestart")
+		return
+	}
+	if has("varies") {
+		suite.Scenario(t, scenario, scenarios.Options{Subject: app.Subject()})
+		return
+	}
+	ran := runs(t, app.Subject())
+	if has("counts") {
+		require.Zero(t, open.Load())
+	}
+	if !ran && has("panics") {
+		panic("no run")
+	}
+	if !ran && has("exits") {
+		log.Fatal("no run")
+	}
+	require.True(t, ran, "at %v in %s", time.Now(), shared.Name())
+	require.Equal(t, has("opt-in") && !has("shares") && !has("objects"), open.Load() == 0)
+}
+
+func TestOnlyADifferenceTurnsOffClose(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, traits := range []string{"", "panics", "exits", "counts", "shares", "shares panics", "objects"} {
+		for _, verbose := range []string{"-test.v=false", "-test.v"} {
+			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
+			require.Zero(t, code, "%s: %s", traits, out)
+		}
+	}
+}
+
+func TestFailureSaysThatCloseWasNotCalled(t *testing.T) {
+	const note = `has a Close method, but it is not called: .*TestMain.*Application\.Close`
+	for traits, failure := range map[string]string{
+		"new-panics": "no-panic/panic", "new-exits": "process-exit", "varies": "runs-differ",
+		"new-panics steps": "New panicked",
+	} {
+		out, _ := asUser(t, t.TempDir(), traits, "-test.run=CloseOfUser")
+		require.Contains(t, out, failure, traits)
+		require.Regexp(t, note, out, traits)
+	}
+	out, _ := asUser(t, t.TempDir(), "opt-in varies", "-test.run=CloseOfUser")
+	require.Contains(t, out, "runs-differ")
+	require.NotContains(t, out, "Application.Close")
+}
