@@ -57,5 +57,6 @@ var app = subject.Application[command, int]{
 	Model:    porcupine.Model{Init: func() any { return []int{} }, Step: step},
 }
 
+// If your package has a TestMain, call suite.AllowChildProcesses() there, before m.Run.
 func TestQueue(t *testing.T) { suite.Run(t, app.Subject()) }
 func FuzzQueue(f *testing.F) { suite.Fuzz(f, app.Subject()) }
