@@ -60,6 +60,22 @@ func TestChildGetsTheArguments(t *testing.T) {
 	}
 }
 
+var expiring = flag.Bool("expiring", false, "a setting that one test of the user makes for the next")
+
+func TestFlagOfUserIsSet(t *testing.T) {
+	if has("opt-in") {
+		require.NoError(t, flag.Set("expiring", "true"))
+	}
+}
+
+func TestFlagOfUserIsRead(t *testing.T) { runs(t, leases(*expiring)) }
+
+func TestChildGetsFlagsThatAnEarlierTestHasSet(t *testing.T) {
+	tier.Require(t, tier.CI)
+	out, _ := asUser(t, t.TempDir(), "opt-in", "-test.run=FlagOfUser")
+	require.Contains(t, out, clockBug)
+}
+
 func TestSubtestsOfUser(t *testing.T) {
 	if !has("opt-in") {
 		return // its wait needs a child
