@@ -258,7 +258,7 @@ func (u *Trial) salvage() error {
 	u.noteAssumedTimeout()
 	first := u.symptoms.firstCampaign - found.Timing.Startup
 	if found.AssumedTimeouts && first > found.Timing.ElectionMax {
-		found.Timing = estimate(found.Timing, []time.Duration{first})
+		found.Timing = estimate(found.Timing, []time.Duration{first}, 0)
 	}
 	found.Ready, found.Unstable = cmp.Or(u.followedAt, u.symptoms.firstCampaign), 0
 	generated, _ := u.desc.Monitored()
