@@ -16,16 +16,23 @@ func TestFinalLossFailsTheCall(t *testing.T) {
 				lost = nil
 				return nil
 			}
+			if p.resent {
+				return healthy(p)
+			}
 			return []time.Duration{delay}
 		}
-		listener, client := n.listen(), n.dial()
+		listener := n.listen()
 		n.stacks[clientAddr].LossResets, n.stacks[serverPort.Addr()].LossResets = final, final
-		n.run(time.Minute)
+		client, wait := n.dial(), 100*time.Millisecond+4*delay
+		if !final {
+			wait = time.Minute
+		}
+		n.run(wait)
 		server, err := listener.Accept()
 		for i, ends := range [][2]*Socket{{client, server}, {server, client}} {
 			if err == nil {
 				n.write(ends[0], []string{"request", ", reply"}[i])
-				n.run(time.Minute)
+				n.run(wait)
 				var data []byte
 				data, err = ends[1].Read(100, false)
 				arrived += string(data)

@@ -53,8 +53,8 @@ type Stack struct {
 	Redirect func(netip.AddrPort) netip.AddrPort
 	// ExtraAddrs are further addresses of the host.
 	ExtraAddrs []netip.Addr
-	// LossResets makes a loss final: a retransmission resets its connection unless the original has arrived. A link that
-	// only delays packets delivers the original first.
+	// LossResets makes a loss final: a retransmission resets its connection unless the original has arrived. It follows
+	// just after the acknowledgement was due, so a call fails soon on a lossy link, and hangs while its link is cut.
 	LossResets bool
 
 	traits traits

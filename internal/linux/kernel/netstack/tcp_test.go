@@ -66,9 +66,12 @@ func (n *network) remove(e *event) {
 }
 
 func (n *network) Send(p *Packet) {
+	last := time.Duration(0)
 	for _, d := range n.delays(p) {
 		n.After(d, func() { n.stacks[p.To.Addr()].Deliver(p) })
+		last = max(last, d)
 	}
+	n.After(last, p.Release)
 }
 
 func (n *network) run(d time.Duration) {
