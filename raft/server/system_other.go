@@ -4,7 +4,6 @@ package server
 
 import (
 	"fmt"
-	"os"
 	"runtime"
 )
 
@@ -13,8 +12,3 @@ func checkSystem() error {
 	return fmt.Errorf("a node cannot run on %s, which cannot sync directories: use Linux, WSL or a container; "+
 		"the client commands work here", runtime.GOOS)
 }
-
-// lockFolder is for nodes, which do not run here.
-func lockFolder(string) (*os.File, error) { return nil, checkSystem() }
-
-func lockFolderShared(string) (*os.File, error) { return nil, checkSystem() }

@@ -16,6 +16,7 @@ import (
 
 	"raftsim/internal/linux/rootfs"
 	"raftsim/internal/util/cachedir"
+	"raftsim/internal/util/filelock"
 )
 
 // The cache's directory holds:
@@ -98,16 +99,22 @@ func (c *cache) open(ctx context.Context, key string, fill func(*unpacker) error
 }
 
 func (c *cache) lock(ctx context.Context) (*os.File, error) {
+	if err := checkSystem(); err != nil {
+		return nil, err
+	}
 	file, err := os.OpenFile(filepath.Join(c.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, cacheError(err)
 	}
 	for {
-		locked, err := tryLock(file)
-		if locked {
+		err := filelock.TryLock(file)
+		if err == nil {
 			return file, nil
 		}
-		if err = cmp.Or(err, ctx.Err()); err != nil {
+		if errors.Is(err, filelock.ErrLocked) {
+			err = ctx.Err()
+		}
+		if err != nil {
 			return nil, errors.Join(err, file.Close())
 		}
 		time.Sleep(lockPoll)
@@ -162,7 +169,7 @@ func loadEntry(entry string) (img *Image, err error) {
 			err = errors.Join(err, index.Close())
 		}
 	}()
-	if err := lockShared(index); err != nil {
+	if err := filelock.RLock(index); err != nil {
 		return nil, cacheError(err)
 	}
 	opened, err := index.Stat()

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftsim/internal/util/filelock"
 )
 
 // listedLifetime is how long the list of an archive's images is kept.
@@ -135,8 +137,11 @@ func (s *space) evict(u usage) error {
 	if err != nil {
 		return err
 	}
-	unused, err := tryLock(index)
-	if unused {
+	err = filelock.TryLock(index)
+	if errors.Is(err, filelock.ErrLocked) {
+		return index.Close()
+	}
+	if err == nil {
 		s.others -= u.size
 		err = s.cache.remove(u.entry)
 	}

@@ -1,4 +1,4 @@
-//go:build !(linux || darwin || freebsd || netbsd || openbsd || dragonfly || windows)
+//go:build !(linux || darwin || freebsd || netbsd || openbsd || dragonfly || illumos || windows)
 
 package filelock
 
@@ -7,4 +7,4 @@ import (
 	"os"
 )
 
-func lock(*os.File, bool) error { return errors.ErrUnsupported }
+func lock(*os.File, mode) error { return errors.ErrUnsupported }

@@ -1,4 +1,4 @@
-//go:build linux || darwin || freebsd || netbsd || openbsd || dragonfly
+//go:build linux || darwin || freebsd || netbsd || openbsd || dragonfly || illumos
 
 package filelock
 
@@ -8,9 +8,12 @@ import (
 	"syscall"
 )
 
-func lock(file *os.File, wait bool) error {
+func lock(file *os.File, m mode) error {
 	how := syscall.LOCK_EX
-	if !wait {
+	if m.shared {
+		how = syscall.LOCK_SH
+	}
+	if !m.wait {
 		how |= syscall.LOCK_NB
 	}
 	for {

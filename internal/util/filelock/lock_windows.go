@@ -8,9 +8,12 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-func lock(file *os.File, wait bool) error {
+func lock(file *os.File, m mode) error {
 	flags := uint32(windows.LOCKFILE_EXCLUSIVE_LOCK)
-	if !wait {
+	if m.shared {
+		flags = 0
+	}
+	if !m.wait {
 		flags |= windows.LOCKFILE_FAIL_IMMEDIATELY
 	}
 	// Windows refuses reads of a locked range, so the locked byte lies beyond any content.

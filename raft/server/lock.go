@@ -1,5 +1,3 @@
-//go:build unix
-
 package server
 
 import (
@@ -7,25 +5,31 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
+
+	"raftsim/internal/util/filelock"
 )
 
-// lockFolder keeps other processes from using a data folder, for as long as the file is open and the process lives.
+// lockFolder keeps other processes from using a data directory, until the file is closed or the process ends.
 func lockFolder(dir string) (*os.File, error) {
-	return flock(dir, os.O_RDWR|os.O_CREATE, syscall.LOCK_EX)
+	return openLocked(dir, os.O_RDWR|os.O_CREATE, filelock.TryLock)
 }
 
 // lockFolderShared keeps a node from using a data directory, and needs only read access.
-func lockFolderShared(dir string) (*os.File, error) { return flock(dir, os.O_RDONLY, syscall.LOCK_SH) }
+func lockFolderShared(dir string) (*os.File, error) {
+	return openLocked(dir, os.O_RDONLY, filelock.TryRLock)
+}
 
-func flock(dir string, flag, how int) (*os.File, error) {
+func openLocked(dir string, flag int, lock func(*os.File) error) (*os.File, error) {
+	if err := checkSystem(); err != nil {
+		return nil, err
+	}
 	f, err := os.OpenFile(filepath.Join(dir, lockFile), flag, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("cannot lock the data directory %s; check the disk and the permissions: %w", dir, err)
 	}
-	if err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB); err != nil {
+	if err := lock(f); err != nil {
 		f.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
+		if errors.Is(err, filelock.ErrLocked) {
 			return nil, fmt.Errorf("the data directory %s is in use by another process: stop it first", dir)
 		}
 		return nil, fmt.Errorf("cannot lock the data directory %s; its file system may not support locks: %w", dir, err)

@@ -5,13 +5,10 @@ package image
 import (
 	"errors"
 	"io/fs"
-	"os"
 )
 
-var errNoLocks = errors.New("images cannot be unpacked on this system; use Linux")
+func checkSystem() error { return errors.New("images cannot be unpacked on this system; use Linux") }
 
-func tryLock(*os.File) (bool, error) { return false, errNoLocks }
-func lockShared(*os.File) error      { return errNoLocks }
 func owned(fs.FileInfo) bool         { return true }
 func executable(string) bool         { return true }
 func unlessReadOnly(err error) error { return err }

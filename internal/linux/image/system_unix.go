@@ -9,25 +9,7 @@ import (
 	"syscall"
 )
 
-// tryLock reports whether it has locked a file exclusively. Closing the file releases the lock.
-func tryLock(file *os.File) (bool, error) {
-	err := flock(file, syscall.LOCK_EX|syscall.LOCK_NB)
-	if errors.Is(err, syscall.EWOULDBLOCK) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
-// lockShared waits for a shared lock.
-func lockShared(file *os.File) error { return flock(file, syscall.LOCK_SH) }
-
-func flock(file *os.File, how int) error {
-	for {
-		if err := syscall.Flock(int(file.Fd()), how); !errors.Is(err, syscall.EINTR) {
-			return os.NewSyscallError("flock", err)
-		}
-	}
-}
+func checkSystem() error { return nil }
 
 // owned reports whether a file belongs to the current user.
 func owned(info fs.FileInfo) bool {
