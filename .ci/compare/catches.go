@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/mutation/switched"
@@ -25,9 +25,10 @@ func catchChecks(ctx context.Context, w *workspace) ([]check, error) {
 	return checks, nil
 }
 
-// mutantChecks uses the release's stored runs, so deleting a mutant or storing an easier run hides no loss.
+// mutantChecks covers the release's mutants, so deleting one hides no loss.
 func mutantChecks(ctx context.Context, w *workspace) (checks []check, err error) {
 	var programs [sides]string
+	var stored [sides]map[string]switched.StoredRun
 	for s := range sides {
 		c, err := mutation.Open(w.sources[s])
 		if err != nil {
@@ -38,65 +39,44 @@ func mutantChecks(ctx context.Context, w *workspace) (checks []check, err error)
 		if err != nil {
 			return nil, err
 		}
-	}
-	dir := filepath.Join(w.sources[released], mutationDir)
-	text, err := os.ReadFile(filepath.Join(dir, "testdata", "catches.txt"))
-	if err != nil {
-		return nil, err
-	}
-	for line := range strings.Lines(string(text)) {
-		var mutant, scenario string
-		var seed uint64
-		if _, err := fmt.Sscan(line, &mutant, &scenario, &seed); err != nil {
-			return nil, fmt.Errorf("the release's catches.txt: %q: %w", line, err)
+		stored[s], err = switched.StoredRuns(filepath.Join(w.sources[s], mutationDir))
+		if err != nil {
+			return nil, err
 		}
-		run := func(mutant, selection string) runner {
+	}
+	for _, mutant := range slices.Sorted(maps.Keys(stored[released])) {
+		in := func(runs ...switched.StoredRun) runner {
 			return func(ctx context.Context, s side, from, to uint64) ([]record, error) {
-				cmd := exec.CommandContext(ctx, programs[s], "run", selection)
-				cmd.Dir, cmd.Env = dir, append(os.Environ(), switched.Variable+"="+mutant)
-				return runSeeds(cmd, seed+from, seed+to-1)
+				cmd := exec.CommandContext(ctx, programs[s], "run", runs[s].Scenario)
+				cmd.Dir, cmd.Env = runs[s].Dir, append(os.Environ(), switched.Variable+"="+mutant)
+				return runSeeds(cmd, runs[s].Seed+from, runs[s].Seed+to-1)
 			}
 		}
-		m := mutantRunners{stored: run(mutant, scenario), control: run("", scenario), all: run(mutant, "--all")}
-		checks = append(checks, check{"mutant " + mutant + " " + scenario, m.compare})
+		was, is := stored[released][mutant], stored[current][mutant]
+		checks = append(checks, check{"mutant " + mutant + " " + was.Scenario,
+			func(ctx context.Context) (finding, error) { return compareStored(ctx, was, is, in) }})
 	}
 	return checks, nil
 }
 
-// mutantRunners run the release's stored scenario with a mutant and without it, and all built-in scenarios with it.
-type mutantRunners struct{ stored, control, all runner }
-
-// compare compares the catches of the stored scenario. Each build mutates its own Raft, and a change of that Raft can
-// move the bug's effect to other scenarios. So if the unmutated runs differ too, all built-in scenarios decide.
-func (m mutantRunners) compare(ctx context.Context) (finding, error) {
-	const controlSeeds = 24
-	stored, err := m.stored.compareCatches(ctx)
-	if err != nil || !stored.worse {
-		return stored, err
+// compareStored compares a mutant in the scenario that the release stored. If this tree stores another, that one has
+// to match the old one's rate in the release. A new seed alone changes nothing, since it was chosen to fail.
+// in returns a runner that gives each side its run.
+func compareStored(
+	ctx context.Context, was, is switched.StoredRun, in func(...switched.StoredRun) runner,
+) (finding, error) {
+	old, err := in(was, was).compareCatches(ctx)
+	if err != nil || is.Scenario == "" || is.Scenario == was.Scenario && is.Text == was.Text {
+		return old, err
 	}
-	var controls [sides][]record
-	if err := m.control.extend(ctx, &controls, 0, controlSeeds); err != nil {
-		return finding{}, err
-	}
-	sameRun := func(a, b record) bool { return a.Fingerprint == b.Fingerprint }
-	if slices.EqualFunc(controls[released], controls[current], sameRun) {
-		return stored, nil
-	}
-	all, err := m.all.compareRates(ctx, failedRuns, "fail %d times in %d seeds, and %d times in the release")
-	if err != nil {
-		return finding{}, fmt.Errorf("%s; in all scenarios: %w", stored.text, err)
-	}
-	all.text = stored.text + "; the unmutated runs differ too, and all scenarios together " + all.text
-	return all, nil
+	f, err := in(was, is).compareCatches(ctx)
+	f.moved, f.text = true, fmt.Sprintf("%s; with %s instead in this tree: %s", old.text, is.Scenario, f.text)
+	return f, err
 }
 
-func (run runner) compareCatches(ctx context.Context) (finding, error) {
-	return run.compareRates(ctx, catches, "caught by %d of %d seeds, and by %d in the release")
-}
-
-// compareRates finds the current build worse if it catches a bug less than half as often. A seed may give another run
+// compareCatches finds the current build worse if it catches a bug less than half as often. A seed may give another run
 // in another release, so a deficit leads to more seeds, until the release has enough catches to show a rate.
-func (run runner) compareRates(ctx context.Context, count func([]record) int, format string) (finding, error) {
+func (run runner) compareCatches(ctx context.Context) (finding, error) {
 	const enough = 20
 	var runs [sides][]record
 	var before, after int
@@ -105,7 +85,7 @@ func (run runner) compareRates(ctx context.Context, count func([]record) int, fo
 		if err := run.extend(ctx, &runs, seeds, total); err != nil {
 			return finding{}, err
 		}
-		seeds, before, after = total, count(runs[released]), count(runs[current])
+		seeds, before, after = total, catches(runs[released]), catches(runs[current])
 		if after >= max(before, 1) || before >= enough {
 			break
 		}
@@ -117,7 +97,7 @@ func (run runner) compareRates(ctx context.Context, count func([]record) int, fo
 	significant := (before-after)*(before-after) > 4*(before+after)
 	return finding{
 		worse: after == 0 || significant && 2*after < before,
-		text:  fmt.Sprintf(format, after, seeds, before),
+		text:  fmt.Sprintf("caught by %d of %d seeds, and by %d in the release", after, seeds, before),
 	}, nil
 }
 
@@ -130,13 +110,4 @@ func catches(runs []record) int {
 		}
 	}
 	return len(seeds)
-}
-
-func failedRuns(runs []record) (n int) {
-	for _, r := range runs {
-		if r.Verdict == scenarios.Violation {
-			n++
-		}
-	}
-	return n
 }

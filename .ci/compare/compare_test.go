@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/mutation/switched"
 )
 
 func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {
@@ -46,35 +48,35 @@ func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {
 	require.ErrorContains(t, err, "neither build")
 }
 
-func TestCatchMayMoveOnlyIfTheUnmutatedRunsDiffer(t *testing.T) {
-	// failing gives each seed so many failed runs, in the release and now.
-	failing := func(counts ...int) runner {
+func TestCatchMovesOnlyToAStoredScenario(t *testing.T) {
+	// The release catches the mutant with every seed. This tree does so only in a file with the text "catches", and
+	// otherwise only with the seed 5000.
+	in := func(stored ...switched.StoredRun) runner {
 		return func(_ context.Context, s side, from, to uint64) (runs []record, err error) {
-			for seed := from; seed < to; seed++ {
-				for range counts[s] {
+			for seed := stored[s].Seed + from; seed < stored[s].Seed+to; seed++ {
+				if s == released || stored[s].Text == "catches" || seed == 5000 {
 					runs = append(runs, record{Seed: seed, Verdict: "violation"})
 				}
 			}
 			return runs, nil
 		}
 	}
-	control := func(fingerprints ...string) runner {
-		return func(_ context.Context, s side, _, _ uint64) ([]record, error) {
-			return []record{{Fingerprint: fingerprints[s]}}, nil
-		}
-	}
 	for name, c := range map[string]struct {
-		mutantRunners
-		worse bool
+		is           switched.StoredRun
+		worse, moved bool
 	}{
-		"kept":                  {mutantRunners{stored: failing(1, 1)}, false},
-		"lost in the same runs": {mutantRunners{failing(1, 0), control("a", "a"), failing(3, 3)}, true},
-		"moved":                 {mutantRunners{failing(1, 0), control("a", "b"), failing(3, 3)}, false},
-		"rarer overall":         {mutantRunners{failing(1, 0), control("a", "b"), failing(3, 1)}, true},
+		"lost":                  {switched.StoredRun{Scenario: "old"}, true, false},
+		"deleted":               {switched.StoredRun{}, true, false},
+		"another seed":          {switched.StoredRun{Scenario: "old", Seed: 5000}, true, false},
+		"replaced":              {switched.StoredRun{Scenario: "new", Text: "catches"}, false, true},
+		"rewritten":             {switched.StoredRun{Scenario: "old", Text: "catches"}, false, true},
+		"replaced by rare case": {switched.StoredRun{Scenario: "new", Seed: 5000}, true, true},
 	} {
-		f, err := c.compare(t.Context())
+		f, err := compareStored(t.Context(), switched.StoredRun{Scenario: "old"}, c.is, in)
 		require.NoError(t, err, name)
 		require.Equal(t, c.worse, f.worse, "%s: %s", name, f.text)
+		require.Equal(t, c.moved, f.moved, name)
+		require.Contains(t, f.text, "caught by 0 of 24 seeds, and by 24 in the release", name)
 	}
 }
 

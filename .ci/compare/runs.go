@@ -16,7 +16,7 @@ import (
 type record struct {
 	failure
 	Verdict              scenarios.Verdict
-	Path, Fingerprint    string
+	Path                 string
 	Seed                 uint64
 	Failures, Deviations []failure
 	Rules                []assess.RuleRecord

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftsim/internal/builtin"
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/campaign/mutation/switched"
 	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/gotrace"
@@ -49,12 +49,16 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 	if err != nil {
 		return err
 	}
-	file, seed, err := storedRun(name)
+	stored, err := switched.StoredRuns(".")
 	if err != nil {
 		return err
 	}
+	file, err := scenarios.Load(stored[name].Scenario)
+	if err != nil {
+		return fmt.Errorf("%s has no stored run; run make catches: %w", name, err)
+	}
 	o := scenarios.Options{Mutant: name}
-	r := file.Run(seed, o)
+	r := file.Run(stored[name].Seed, o)
 	again := file.Again(&r, o)
 	if !again.Violated() {
 		return json.NewEncoder(os.Stdout).Encode(score{Failure: "the stored run does not fail; run make catches"})
@@ -81,24 +85,6 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 		s.Lines += len(step.Shown(false))
 	}
 	return json.NewEncoder(os.Stdout).Encode(s)
-}
-
-func storedRun(name string) (scenarios.File, uint64, error) {
-	text, err := os.ReadFile("testdata/catches.txt")
-	if err != nil {
-		return scenarios.File{}, 0, err
-	}
-	for line := range strings.Lines(string(text)) {
-		if row := strings.Fields(line); len(row) == 3 && row[0] == name {
-			seed, err := strconv.ParseUint(row[2], 10, 64)
-			if err != nil {
-				return scenarios.File{}, 0, err
-			}
-			file, err := scenarios.Load(row[1])
-			return file, seed, err
-		}
-	}
-	return scenarios.File{}, 0, fmt.Errorf("%s has no stored run; run make catches", name)
 }
 
 // editedLines returns the lines that a mutant adds or changes, numbered as in the mutated file. A deletion counts as
