@@ -9,6 +9,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"raftsim/internal/util/clihelp"
 )
 
 // control is what Debian's package manager is told.
@@ -76,11 +78,11 @@ func (r *release) debian(goarch string, programs []file) error {
 			return err
 		}
 	}
-	text := fmt.Sprintf(control, r.version, debianArch(goarch), (size+1023)/1024)
+	text := fmt.Sprintf(control, clihelp.Release, debianArch(goarch), (size+1023)/1024)
 	if err := put("DEBIAN/control", 0o644, []byte(text)); err != nil {
 		return err
 	}
-	at := filepath.Join(r.out, fmt.Sprintf("raftsim_%s_%s.deb", r.version, debianArch(goarch)))
+	at := filepath.Join(r.out, fmt.Sprintf("raftsim_%s_%s.deb", clihelp.Release, debianArch(goarch)))
 	cmd := exec.Command("dpkg-deb", "--root-owner-group", "--build", root, at)
 	cmd.Env = append(os.Environ(), fmt.Sprintf("SOURCE_DATE_EPOCH=%d", r.when.Unix()))
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -24,7 +24,7 @@ import (
 //	mutant: figure-8             where the core has a fault
 //	subject: etcd v3.7.0         where it is not the Raft that ships
 //	failure: "no-panic/halt"     where the run continued until this failure; likewise "continue"
-//	by: (devel)                  what names the raftsim that wrote it
+//	by: 0.12.0 0a1b2c3d4e5f      the build of raftsim that wrote it
 //	| name: impatient            the scenario's text
 //	#1 0s n1 boots               a line for each event; see [TraceLine]
 //	end of trace: violation, fingerprint 2740ca7a91ab78b5

@@ -1,26 +1,32 @@
 package clihelp
 
-import (
-	"cmp"
-	"runtime/debug"
-)
+import "runtime/debug"
 
-// Version returns the module's version and source revision, as far as the build has recorded them.
+// Release is the version number of raftsim and raftd.
+const Release = "0.12.0"
+
+// Version returns [Release], and then the build's source revision or module version, if it has recorded one. Many
+// builds share a release number, and stored results must tell them apart.
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return "unknown"
+		return Release
 	}
-	rev, dirty := "", ""
+	return versionOf(info)
+}
+
+func versionOf(info *debug.BuildInfo) string {
+	source, dirty := info.Main.Version, ""
 	for _, kv := range info.Settings {
-		switch kv.Key {
-		case "vcs.revision":
-			rev = " " + kv.Value[:min(12, len(kv.Value))]
-		case "vcs.modified":
-			if kv.Value == "true" {
-				dirty = "+"
-			}
+		switch {
+		case kv.Key == "vcs.revision":
+			source = kv.Value[:min(12, len(kv.Value))]
+		case kv.Key == "vcs.modified" && kv.Value == "true":
+			dirty = "+"
 		}
 	}
-	return cmp.Or(info.Main.Version, "(devel)") + rev + dirty // a build from file names has no module
+	if source == "" || source == "(devel)" || source == "v"+Release {
+		return Release
+	}
+	return Release + " " + source + dirty
 }

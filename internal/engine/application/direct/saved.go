@@ -23,7 +23,7 @@ func (t *Tester) Verify(steps []step) (*Failure, Limit) {
 	return nil, Limit{}
 }
 
-// pauseFrom1970 is the first wait by which release 02b5e77d started a trial in 1970.
+// pauseFrom1970 is the first wait by which release 0.10.0 started a trial in 1970.
 const pauseFrom1970 = 129 * laterPause
 
 // trySavedWaits repeats saved steps that have waits. If they were saved for a clock that started in 1970, today's
