@@ -11,7 +11,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// panicsAtTimer is a node that fails only after the end of a short file.
+// panicsAtTimer is a node that panics when its first timer fires, so a scenario that ends before then passes.
 type panicsAtTimer struct{ nodeenv.Process }
 
 func (panicsAtTimer) Timer(nodeenv.TimerID) { panic("bug") }

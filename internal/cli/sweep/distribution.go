@@ -153,7 +153,7 @@ func (s *Sweep) metrics() []titledMetric {
 	return withCounters(counters)
 }
 
-// MeasuredService reports whether the runs have shown outages or latencies, and not only their costs.
+// MeasuredService reports whether any run has measured an outage or a latency. Costs, such as messages, do not count.
 func (c *Combination) MeasuredService() bool {
 	return slices.ContainsFunc(metrics, func(m titledMetric) bool { return c.Distribution(m.Metric) != nil })
 }

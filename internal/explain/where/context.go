@@ -188,7 +188,8 @@ func (f *flow) slice(about *topic, of *step) {
 	}
 }
 
-// overrides reports whether a statement gives a local variable another value in a special case.
+// overrides reports whether a statement reassigns a local variable at the start of a block, as `n = limit` does in
+// `if n > limit { n = limit }`.
 func (s *statement) overrides() bool {
 	return len(s.writes) > 0 && !s.declares && !s.changesState() && s.opensBlock() && !strings.HasSuffix(s.code, "++")
 }

@@ -53,7 +53,8 @@ func plantedBugs() map[string]plantedBug {
 	return all
 }
 
-// harmlessWithoutRestart lists the bugs whose code matters only after a restart, although their rules need none.
+// harmlessWithoutRestart lists the bugs that act only when a node restarts. Without crashes, the rules that catch them
+// still run, and rightly hold.
 var harmlessWithoutRestart = []string{"boot-commits-log", "boot-skips-entries", "boot-forgets-lease"}
 
 // `make fewer-faults` runs every bug with both settings. A rule gets further seeds, as in the default run.
