@@ -1,17 +1,14 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"go/types"
-	"os"
-	"os/exec"
 	"runtime"
 	"slices"
 	"strings"
 
 	"raftsim/.ci/typecheck"
+	"raftsim/internal/util/golist"
 )
 
 // module is the part of a Go module that others can use.
@@ -21,18 +18,14 @@ type module struct {
 	commands []string
 }
 
-// listed is a package as go list describes it.
-type listed struct {
-	ImportPath, Name string
-	GoFiles          []string
-	Module           struct{ Path string }
-}
-
 // load type-checks the declarations of the public packages of the module in dir.
 func load(dir string) (*module, error) {
-	all, err := list(dir)
+	all, err := golist.Run(dir, nil, "-buildvcs=false", "-json=ImportPath,Name,GoFiles,Module", "./...")
 	if err != nil {
 		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("%s has no packages", dir)
 	}
 	m := &module{public: map[string]*types.Package{}}
 	var public []string
@@ -60,25 +53,3 @@ func load(dir string) (*module, error) {
 }
 
 func isInternal(path string) bool { return slices.Contains(strings.Split(path, "/"), "internal") }
-
-// list returns the packages of the module in dir.
-func list(dir string) ([]listed, error) {
-	cmd := exec.Command("go", "list", "-buildvcs=false", "-json=ImportPath,Name,GoFiles,Module", "./...")
-	cmd.Dir, cmd.Stderr = dir, os.Stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("go list in %s: %w", dir, err)
-	}
-	var all []listed
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		var p listed
-		if err := d.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list in %s: %w", dir, err)
-		}
-		all = append(all, p)
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has no packages", dir)
-	}
-	return all, nil
-}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -16,11 +14,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"raftsim/internal/util/golist"
 )
 
 // pkg is one type-checked package of the module.
 type pkg struct {
-	path    string
 	fset    *token.FileSet
 	files   []*file
 	ignored []string // Go files that build constraints leave out, as absolute paths
@@ -35,39 +34,17 @@ type file struct {
 	excuses []*excuse
 }
 
-// listed is what `go list` tells of a package.
-type listed struct {
-	ImportPath     string
-	Dir            string
-	Export         string
-	DepOnly        bool
-	GoFiles        []string
-	CgoFiles       []string
-	IgnoredGoFiles []string
-	Error          *struct{ Err string }
-}
-
 // load type-checks the packages that the patterns name, against the compiler's export data of what they import.
 func load(root string, patterns []string) ([]*pkg, error) {
-	args := append([]string{"list", "-pgo=off", "-e", "-deps", "-export",
+	args := append([]string{"-pgo=off", "-e", "-deps", "-export",
 		"-json=ImportPath,Dir,Export,DepOnly,GoFiles,CgoFiles,IgnoredGoFiles,Error", "--"}, patterns...)
-	cmd := exec.Command("go", args...)
-	cmd.Dir = root
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	all, err := golist.Run(root, nil, args...)
 	if err != nil {
-		return nil, fmt.Errorf("go list: %w\n%s", err, stderr.Bytes())
+		return nil, err
 	}
-	var wanted []*listed
+	var wanted []golist.Package
 	exports := map[string]string{}
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		l := &listed{}
-		if err := d.Decode(l); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	for _, l := range all {
 		exports[l.ImportPath] = l.Export
 		if l.DepOnly {
 			continue
@@ -98,8 +75,8 @@ func load(root string, patterns []string) ([]*pkg, error) {
 	return pkgs, nil
 }
 
-func typeCheck(fset *token.FileSet, imports types.Importer, l *listed) (*pkg, error) {
-	p := &pkg{path: l.ImportPath, fset: fset, info: &types.Info{
+func typeCheck(fset *token.FileSet, imports types.Importer, l golist.Package) (*pkg, error) {
+	p := &pkg{fset: fset, info: &types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{},
 		Defs:  map[*ast.Ident]types.Object{},
 		Uses:  map[*ast.Ident]types.Object{},

@@ -3,16 +3,12 @@
 package typecheck
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
-	"os/exec"
-	"path/filepath"
+
+	"raftsim/internal/util/golist"
 )
 
 // Config selects the module and the platform.
@@ -24,32 +20,17 @@ type Config struct {
 	Bodies bool
 }
 
-// listed is a package as go list describes it.
-type listed struct {
-	ImportPath, Dir string
-	GoFiles         []string
-	// ImportMap renames the imports that the standard library vendors.
-	ImportMap map[string]string
-	Module    struct{ Main bool }
-}
-
 // Load returns the packages that match the patterns, and their dependencies, by import path.
 func (c Config) Load(patterns ...string) (map[string]*types.Package, error) {
-	args := []string{"list", "-deps", "-buildvcs=false", "-pgo=off", "-json=ImportPath,Dir,GoFiles,ImportMap,Module"}
-	cmd := exec.Command("go", append(args, patterns...)...)
-	cmd.Dir, cmd.Stderr = c.Dir, os.Stderr
-	cmd.Env = append(cmd.Environ(), "GOOS="+c.GOOS, "GOARCH="+c.GOARCH, "CGO_ENABLED=0")
-	out, err := cmd.Output()
+	args := []string{"-deps", "-buildvcs=false", "-pgo=off", "-json=ImportPath,Dir,GoFiles,ImportMap,Module"}
+	env := append(os.Environ(), "GOOS="+c.GOOS, "GOARCH="+c.GOARCH, "CGO_ENABLED=0")
+	all, err := golist.Run(c.Dir, env, append(args, patterns...)...)
 	if err != nil {
-		return nil, fmt.Errorf("go list: %w", err)
+		return nil, err
 	}
 	fset := token.NewFileSet()
 	loaded := map[string]*types.Package{"unsafe": types.Unsafe}
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); { // dependencies come first
-		var p listed
-		if err := d.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
+	for _, p := range all { // dependencies come first
 		if p.ImportPath == "unsafe" {
 			continue
 		}
@@ -60,14 +41,10 @@ func (c Config) Load(patterns ...string) (map[string]*types.Package, error) {
 	return loaded, nil
 }
 
-func (c Config) check(fset *token.FileSet, p listed, loaded map[string]*types.Package) (*types.Package, error) {
-	var files []*ast.File
-	for _, name := range p.GoFiles {
-		f, err := parser.ParseFile(fset, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, f)
+func (c Config) check(fset *token.FileSet, p golist.Package, loaded map[string]*types.Package) (*types.Package, error) {
+	files, err := p.Parse(fset, p.GoFiles)
+	if err != nil {
+		return nil, err
 	}
 	conf := types.Config{
 		Importer:         importer{loaded, p.ImportMap},

@@ -5,9 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path"
@@ -17,6 +15,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/util/golist"
 )
 
 // relink makes the mutant of what the Go tool has compiled of the shipped core: the altered packages are compiled, and linked
@@ -46,7 +46,7 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 		return err
 	}
 	for _, a := range altered {
-		k := slices.IndexFunc(packages, func(p compiled) bool { return p.ImportPath == a.ImportPath })
+		k := slices.IndexFunc(packages, func(p golist.Package) bool { return p.ImportPath == a.ImportPath })
 		if k < 0 {
 			return fmt.Errorf("%s is not a dependency of %s", a.ImportPath, w.main())
 		}
@@ -104,36 +104,20 @@ func (w *workshop) usual(ctx context.Context) error {
 	return nil
 }
 
-// compiled is a package and where the Go tool keeps what it was compiled to.
-type compiled struct {
-	ImportPath, Export, DefaultGODEBUG string
-	Standard                           bool
-	CgoFiles                           []string
-}
-
 // compiled has packages compiled the way a whole build does it.
 func (w *workshop) compiled(
 	ctx context.Context, goTool func(context.Context, ...string) ([]byte, error), args ...string,
-) ([]compiled, error) {
+) ([]golist.Package, error) {
 	out, err := goTool(ctx, slices.Concat(
 		[]string{"list", "-export", "-json=ImportPath,Export,DefaultGODEBUG,Standard,CgoFiles"}, w.flags(), args)...)
 	if err != nil {
 		return nil, err
 	}
-	var all []compiled
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p compiled
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		all = append(all, p)
-	}
+	return golist.Decode(out)
 }
 
 // linkConfig tells the linker where packages are, and what the program knows of its build.
-func linkConfig(packages []compiled) ([]byte, error) {
+func linkConfig(packages []golist.Package) ([]byte, error) {
 	var config bytes.Buffer
 	fmt.Fprintf(&config, "modinfo %s\n", strconv.Quote(buildInfo()))
 	for _, p := range packages {

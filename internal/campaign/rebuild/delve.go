@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"raftsim/internal/explain/gotrace"
+	"raftsim/internal/util/golist"
 )
 
 //go:embed delve.star
@@ -36,7 +37,7 @@ func (t Target) Delve(ctx context.Context, work string, q gotrace.Request) (*exe
 	var flags, symbols []string
 	for _, p := range packages {
 		if t.probes(p) {
-			flags, symbols = append(flags, "-gcflags="+p.ImportPath+"=-N -l"), append(symbols, p.symbolPattern())
+			flags, symbols = append(flags, "-gcflags="+p.ImportPath+"=-N -l"), append(symbols, symbolPattern(p))
 		}
 	}
 	files := Overlay{}
@@ -70,7 +71,7 @@ func (t Target) Delve(ctx context.Context, work string, q gotrace.Request) (*exe
 }
 
 // symbolPattern matches the package's name in the linker's symbols, within Delve's /regexp/ syntax.
-func (p *listed) symbolPattern() string {
+func symbolPattern(p golist.Package) string {
 	if p.Name == "main" {
 		return p.Name
 	}
@@ -80,7 +81,7 @@ func (p *listed) symbolPattern() string {
 
 // sourceRules returns Starlark pairs that lead Delve from a recorded path to the source. It needs them for the copies
 // in an overlay, and for a build with -trimpath. The first rule that matches applies.
-func sourceRules(packages []*listed, copies map[string]string) string {
+func sourceRules(packages []golist.Package, copies map[string]string) string {
 	var files, dirs []string
 	rule := func(recorded, path string) string {
 		return fmt.Sprintf("(%q, %q)", strconv.Quote(recorded), strconv.Quote(path))

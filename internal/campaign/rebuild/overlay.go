@@ -1,7 +1,6 @@
 package rebuild
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"raftsim/internal/util/golist"
 	"raftsim/internal/util/goprobe"
 	"raftsim/internal/util/mainfiles"
 )
@@ -57,51 +57,32 @@ func (o Overlay) write(dir string) (string, error) {
 	return name, os.WriteFile(name, text, 0o600)
 }
 
-// listed is a package in the output of go list.
-type listed struct {
-	ImportPath, Name, Dir string
-	GoFiles, EmbedFiles   []string
-	Module                *listedModule
-}
-
-type listedModule struct {
-	Path, Version, Dir, GoMod string
-	Main                      bool
-	Replace                   *listedModule
-}
-
-// local reports whether the module is a directory of the user's.
-func (m *listedModule) local() bool { return m.Main || m.Replace != nil && m.Replace.Version == "" }
-
-// cached reports whether the module is in the module cache. A vendored one has no directory.
-func (m *listedModule) cached() bool { return !m.local() && m.Dir != "" }
-
 func within(pkg, parent string) bool { return strings.HasPrefix(pkg+"/", parent+"/") }
 
 // probes reports whether a package is part of the subject.
-func (t Target) probes(p *listed) bool {
+func (t Target) probes(p golist.Package) bool {
 	switch name := strings.ToLower(p.Module.Path); {
 	case t.BuiltIn:
 		return within(p.ImportPath, "raftsim/raft")
 	case p.Module.Path == module:
 		return within(p.ImportPath, "raftsim/scenarios/subjects") || strings.TrimSuffix(p.ImportPath, "_test") == t.Package
 	default:
-		return p.Module.local() || strings.Contains(name, "raft") || strings.Contains(name, "dragonboat")
+		return p.Module.Local() || strings.Contains(name, "raft") || strings.Contains(name, "dragonboat")
 	}
 }
 
 // list returns the target's packages outside the standard library. A tested package may appear twice.
-func (t Target) list(ctx context.Context) (packages []*listed, err error) {
+func (t Target) list(ctx context.Context) (packages []golist.Package, err error) {
 	const fields = "-json=ImportPath,Name,Dir,GoFiles,EmbedFiles,Module"
 	out, err := t.goCommand(ctx, "list", "-deps", "-test="+strconv.FormatBool(t.Test), fields)
 	if err != nil {
 		return nil, fmt.Errorf("the source of %s cannot be loaded; replay within its module (%w)", t.Package, err)
 	}
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		p := &listed{}
-		if err := d.Decode(p); err != nil {
-			return nil, fmt.Errorf("the output of go list is invalid: %w", err)
-		}
+	all, err := golist.Decode(out)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range all {
 		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " [")
 		if p.ImportPath == mainfiles.Package { // go list puts named files in no module
 			out, err := t.runGo(ctx, "env", "GOMOD")
@@ -109,9 +90,9 @@ func (t Target) list(ctx context.Context) (packages []*listed, err error) {
 				return nil, fmt.Errorf("the module of %s cannot be found: %w", p.Dir, err)
 			}
 			goMod := strings.TrimSpace(string(out))
-			p.Module = &listedModule{Path: p.ImportPath, Dir: filepath.Dir(goMod), GoMod: goMod, Main: true}
+			p.Module = golist.Module{Path: p.ImportPath, Dir: filepath.Dir(goMod), GoMod: goMod, Main: true}
 		}
-		if p.Module != nil && !strings.HasSuffix(p.ImportPath, ".test") {
+		if p.Module.Path != "" && !strings.HasSuffix(p.ImportPath, ".test") {
 			packages = append(packages, p)
 		}
 	}
@@ -124,7 +105,7 @@ func (t Target) Instrument(ctx context.Context) (*goprobe.Program, Overlay, erro
 	if err != nil {
 		return nil, nil, err
 	}
-	program, files, cached := &goprobe.Program{}, Overlay{}, map[string]*listedModule{}
+	program, files, cached := &goprobe.Program{}, Overlay{}, map[string]golist.Module{}
 	for _, p := range packages {
 		if !t.probes(p) {
 			continue
@@ -132,7 +113,7 @@ func (t Target) Instrument(ctx context.Context) (*goprobe.Program, Overlay, erro
 		if err := t.instrument(p, program, files); err != nil {
 			return nil, nil, fmt.Errorf("a source file cannot be read: %w", err)
 		}
-		if p.Module.cached() {
+		if p.Module.Cached() {
 			cached[p.Module.Path] = p.Module
 		}
 	}
@@ -144,7 +125,7 @@ func (t Target) Instrument(ctx context.Context) (*goprobe.Program, Overlay, erro
 	return program, files, nil
 }
 
-func (t Target) instrument(p *listed, program *goprobe.Program, files Overlay) (err error) {
+func (t Target) instrument(p golist.Package, program *goprobe.Program, files Overlay) (err error) {
 	declarations := declarationsFile
 	if strings.HasSuffix(p.Name, "_test") {
 		declarations = "raftsim_probes_test.go"
@@ -171,7 +152,7 @@ func (t Target) instrument(p *listed, program *goprobe.Program, files Overlay) (
 
 // relocate replaces a module by a directory that exists only in the overlay, because the go command refuses overlays
 // in its module cache.
-func (o Overlay) relocate(m *listedModule, packages []*listed) (err error) {
+func (o Overlay) relocate(m golist.Module, packages []golist.Package) (err error) {
 	main := packages[len(packages)-1].Module
 	if !main.Main {
 		return errors.New("the program is not part of the current module")

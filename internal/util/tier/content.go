@@ -1,16 +1,15 @@
 package tier
 
 import (
-	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+
+	"raftsim/internal/util/golist"
 )
 
 // These are read before any test changes them.
@@ -29,23 +28,13 @@ var testedContent = sync.OnceValues(func() (string, error) {
 // contentKey hashes the module's source and embedded files that go into the test binary of the package in dir. It does
 // not depend on git, on the module's location or on other packages.
 func contentKey(dir string) (string, error) {
-	list := exec.Command("go", "list", "-deps", "-test", "-buildvcs=false",
+	all, err := golist.Run(dir, environment, "-deps", "-test", "-buildvcs=false",
 		"-json=ImportPath,Dir,Module,GoFiles,SFiles,EmbedFiles", ".")
-	list.Dir, list.Env, list.Stderr = dir, environment, os.Stderr
-	out, err := list.Output()
 	if err != nil {
-		return "", fmt.Errorf("go list: %w", err)
+		return "", err
 	}
 	var lines []string
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		var p struct {
-			ImportPath, Dir             string
-			Module                      struct{ Main bool }
-			GoFiles, SFiles, EmbedFiles []string
-		}
-		if err := d.Decode(&p); err != nil {
-			return "", fmt.Errorf("go list: %w", err)
-		}
+	for _, p := range all {
 		if !p.Module.Main || strings.HasSuffix(p.ImportPath, ".test") {
 			continue
 		}
