@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 
@@ -36,13 +34,4 @@ func (s streams) value(text string) {
 }
 
 // printJSON prints one object on a line of its own.
-func (s streams) printJSON(v any) error {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return err
-	}
-	_, err := s.out.Write(printable.JSON(b.Bytes()))
-	return err
-}
+func (s streams) printJSON(v any) error { return printable.WriteJSON(s.out, v) }

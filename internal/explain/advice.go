@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
@@ -40,20 +41,6 @@ func (p *Replay) readAdvice(rules ...string) string {
 
 // onlyReadsFail reports whether the history is linearizable without its reads.
 func (p *Replay) onlyReadsFail() bool {
-	var writes checker.History
-	for _, o := range p.result.History.Operations() {
-		if o.Op == kv.Get {
-			continue
-		}
-		handle := writes.Call(o.Client, &kv.Request{Op: o.Op, Key: o.Key, Value: o.Value, Expect: o.Expect}, o.Call)
-		switch {
-		case o.Unknown:
-			writes.Lost(handle)
-		case o.Untold:
-			writes.Refused(handle, o.Return)
-		default:
-			writes.Return(handle, o.Result, o.Return)
-		}
-	}
-	return checker.Linearizable(&writes, p.o.HistoryBudget).Verdict == checker.VerdictLinearizable
+	writes := verdict.FilterHistory(p.result.History, func(o checker.Operation) bool { return o.Op != kv.Get })
+	return checker.Linearizable(writes, p.o.HistoryBudget).Verdict == checker.VerdictLinearizable
 }

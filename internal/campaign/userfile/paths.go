@@ -2,10 +2,10 @@ package userfile
 
 import (
 	"bufio"
-	"errors"
 	"io"
 	"os"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/util/dirwalk"
 )
 
@@ -41,10 +41,5 @@ func SamePath(a, b string) bool {
 
 // Write makes a file of what fill writes.
 func Write(path string, fill func(io.Writer) error) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriter(file)
-	return errors.Join(fill(w), w.Flush(), file.Close())
+	return verdict.FillFile(path, func(w *bufio.Writer) error { return fill(w) })
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/util/phrase"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -140,7 +141,7 @@ func (e *Exchange) Describe(why string) string {
 	}
 	var parts []string
 	if e.snapshots > 0 {
-		text := fmt.Sprintf("%v was sent %s by %s", e.Follower, counted(e.snapshots, "snapshot"), sender)
+		text := fmt.Sprintf("%v was sent %s by %s", e.Follower, phrase.Count(e.snapshots, "snapshot"), sender)
 		if e.snapshot > 0 {
 			text += fmt.Sprintf(", the last of index %d", e.snapshot)
 		}
@@ -151,7 +152,7 @@ func (e *Exchange) Describe(why string) string {
 	}
 	if e.Rejections > 0 {
 		parts = append(parts,
-			fmt.Sprintf("%v rejected %s from %s%s%s", e.Follower, counted(e.Rejections, "append"), sender, e.places(), why))
+			fmt.Sprintf("%v rejected %s from %s%s%s", e.Follower, phrase.Count(e.Rejections, "append"), sender, e.places(), why))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -164,11 +165,4 @@ func (e *Exchange) places() string {
 		return fmt.Sprintf(", which backed up from entry %d to entry %d", first.Prev, last.Prev)
 	}
 	return fmt.Sprintf(", the last after entry %d", e.Last.Prev)
-}
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }

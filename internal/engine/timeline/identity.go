@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/inspect"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -22,11 +23,7 @@ func (m *membership) noteMembers() {
 		return
 	}
 	c := m.members().Configuration
-	for _, member := range slices.Concat(c.Voters, c.Outgoing, c.Learners) {
-		if !slices.Contains(m.admitted, member) {
-			m.admitted = append(m.admitted, member)
-		}
-	}
+	m.admitted = lists.AppendNew(m.admitted, slices.Concat(c.Voters, c.Outgoing, c.Learners)...)
 }
 
 // identify does an operator's work before a join. It wipes a node whose ID has been retired, and tells the leader the

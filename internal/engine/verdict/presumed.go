@@ -45,7 +45,7 @@ func (r *Run) withoutPresumption(f *Failure, rejections []operator.PresumedRejec
 	explained := false
 	switch f.Code {
 	case failure.NoValidOrder.Code, failure.WrongRead.Code, failure.WrongCAS.Code:
-		h := historyOfKey(r.play.History(), f.Fields.Key)
+		h := FilterHistory(r.play.History(), func(o checker.Operation) bool { return o.Key == f.Fields.Key })
 		for _, rejection := range rejections {
 			h.Lost(h.Call(0, &rejection.Request, rejection.At))
 		}
@@ -63,10 +63,11 @@ func (r *Run) withoutPresumption(f *Failure, rejections []operator.PresumedRejec
 	return checker.VerdictNotLinearizable
 }
 
-func historyOfKey(all *checker.History, key string) *checker.History {
+// FilterHistory returns a history of the operations for which keep is true.
+func FilterHistory(all *checker.History, keep func(checker.Operation) bool) *checker.History {
 	h := new(checker.History)
 	for _, o := range all.Operations() {
-		if o.Key != key {
+		if !keep(o) {
 			continue
 		}
 		handle := h.Call(o.Client, &kv.Request{Op: o.Op, Key: o.Key, Value: o.Value, Expect: o.Expect}, o.Call)

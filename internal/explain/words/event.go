@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/util/phrase"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
@@ -333,19 +334,7 @@ func Entries(first, last raftdef.Index) string {
 }
 
 // List joins names: "n1, n2 and n3".
-func List[T fmt.Stringer](all []T) string {
-	var b strings.Builder
-	for i, v := range all {
-		switch {
-		case i > 0 && i == len(all)-1:
-			b.WriteString(" and ")
-		case i > 0:
-			b.WriteString(", ")
-		}
-		b.WriteString(v.String())
-	}
-	return b.String()
-}
+func List[T fmt.Stringer](all []T) string { return phrase.List(all) }
 
 // Groups formats the groups of a partition.
 func Groups(groups [][]raftdef.NodeID) string {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/lists"
 )
 
 // A project's source shows its HTTP routes, and the fields of its requests. Patterns that hold across languages and
@@ -90,11 +92,7 @@ func (r *Routes) Scan(text string) {
 	}
 	r.api.scan(text)
 	r.members.scan(text)
-	for _, body := range requestTypes(text) {
-		if !slices.Contains(r.bodies, body) {
-			r.bodies = append(r.bodies, body)
-		}
-	}
+	r.bodies = lists.AppendNew(r.bodies, requestTypes(text)...)
 }
 
 // methodIn returns the first method on a line that may write, or else the first other one, or "".

@@ -64,16 +64,17 @@ func goSymbols(path string) *gosym.Table {
 	if err != nil {
 		return nil
 	}
-	return goTable(image)
+	return goTable(image, "")
 }
 
-func goTable(image *elf.File) *gosym.Table {
+// goTable decodes a Go program's table of functions. It returns nil if there is none, or if it lacks the needed name.
+func goTable(image *elf.File, needed string) *gosym.Table {
 	section, text := source.GoSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return nil
 	}
 	data, err := section.Data()
-	if err != nil {
+	if err != nil || !bytes.Contains(data, []byte(needed)) {
 		return nil
 	}
 	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))

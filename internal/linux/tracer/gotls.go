@@ -3,13 +3,9 @@
 package tracer
 
 import (
-	"bytes"
 	"debug/elf"
-	"debug/gosym"
 	"os"
 	"sync"
-
-	"raftsim/internal/linux/source"
 )
 
 // Go's crypto/tls passes every session secret to one function, whether or not the program has asked for a key log.
@@ -54,16 +50,8 @@ func (t *Thread) hookKeyLog(program *Program, file *os.File, sites *fileSites, b
 // survives stripping. The table's addresses are relative to a base that depends on the linker, so they are compared
 // with that of goAnchorFunction.
 func findGoFunction(image *elf.File, name string, anchorAddress uint64) uint64 {
-	section, text := source.GoSection(image), image.Section(".text")
-	if section == nil || text == nil {
-		return 0
-	}
-	data, err := section.Data()
-	if err != nil || !bytes.Contains(data, []byte(name)) {
-		return 0
-	}
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
-	if err != nil {
+	table := goTable(image, name)
+	if table == nil {
 		return 0
 	}
 	function, anchor := table.LookupFunc(name), table.LookupFunc(goAnchorFunction)

@@ -170,12 +170,8 @@ func (r *reader) apart(j Join, n *node) bool {
 var clockKeys = []string{"drift", "jump", "offset"}
 
 func (r *reader) clock(n *node) (Action, bool) {
-	f, ok := r.mapping(n, "clock", clockKeys)
+	f, ok := r.changeMapping(n, "clock", clockKeys)
 	if !ok {
-		return nil, false
-	}
-	if len(n.pairs) == 0 {
-		r.on(n, "nothing is changed; give one of %s", join(clockKeys))
 		return nil, false
 	}
 	var c SetClock

@@ -507,15 +507,21 @@ func (r *reader) nodeEnds(n *node, f fields, verb string) (from, to Selector, ok
 	return from, to, true
 }
 
+// changeMapping reads the settings of an action, which needs at least one.
+func (r *reader) changeMapping(n *node, action string, keys []string) (fields, bool) {
+	f, ok := r.mapping(n, action, keys)
+	if ok && len(n.pairs) == 0 {
+		r.on(n, "nothing is changed; give one of %s", join(keys))
+		return f, false
+	}
+	return f, ok
+}
+
 var timeoutsKeys = []string{"election", "heartbeat"}
 
 func (r *reader) timeouts(n *node) (Action, bool) {
-	f, ok := r.mapping(n, "timeouts", timeoutsKeys)
+	f, ok := r.changeMapping(n, "timeouts", timeoutsKeys)
 	if !ok {
-		return nil, false
-	}
-	if len(n.pairs) == 0 {
-		r.on(n, "nothing is changed; give one of %s", join(timeoutsKeys))
 		return nil, false
 	}
 	var t SetTimeouts
@@ -533,12 +539,8 @@ func (r *reader) timeouts(n *node) (Action, bool) {
 var timersKeys = []string{"late", "early"}
 
 func (r *reader) timers(n *node) (Action, bool) {
-	f, ok := r.mapping(n, "timers", timersKeys)
+	f, ok := r.changeMapping(n, "timers", timersKeys)
 	if !ok {
-		return nil, false
-	}
-	if len(n.pairs) == 0 {
-		r.on(n, "nothing is changed; give one of %s", join(timersKeys))
 		return nil, false
 	}
 	var t SetTimers

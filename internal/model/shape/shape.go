@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/util/phrase"
 	"raftsim/raft/raftdef"
 )
 
@@ -114,11 +115,7 @@ func (o Odd) Without(some Traits) Odd {
 
 // String returns a clause such as "n3 compacts early and syncs slowly".
 func (o Odd) String() string {
-	list := strings.ReplaceAll(strings.Join(o.Traits.Names(), ", "), "-", " ")
-	if i := strings.LastIndex(list, ", "); i >= 0 {
-		list = list[:i] + " and " + list[i+len(", "):]
-	}
-	return o.Node.String() + " " + list
+	return o.Node.String() + " " + strings.ReplaceAll(phrase.And(o.Traits.Names()), "-", " ")
 }
 
 // Draw returns one to three compatible traits out of some, or none if that set is empty. below returns a random number

@@ -25,7 +25,7 @@ func Write(path string, data []byte, maxEntries int) (written bool, err error) {
 	if err != nil {
 		return false, errors.Join(err, os.Remove(file.Name()))
 	}
-	return true, prune(filepath.Dir(path), maxEntries)
+	return true, Prune(filepath.Dir(path), "*", maxEntries)
 }
 
 // createBeside creates a temporary file in the directory of a path.
@@ -38,21 +38,21 @@ func createBeside(path string) (file *os.File, ok bool) {
 	return file, err == nil
 }
 
-// prune removes the oldest files of a directory. Other processes may be doing the same.
-func prune(dir string, maxEntries int) error {
-	files, err := os.ReadDir(dir)
+// Prune keeps only the newest of a directory's files that match a pattern. Other processes may be doing the same.
+func Prune(dir, pattern string, maxEntries int) error {
+	files, err := fs.Glob(os.DirFS(dir), pattern)
 	if err != nil || len(files) <= maxEntries {
 		return err
 	}
 	written := map[string]time.Time{}
 	for _, file := range files {
-		if info, err := file.Info(); err == nil {
-			written[file.Name()] = info.ModTime()
+		if info, err := os.Stat(filepath.Join(dir, file)); err == nil {
+			written[file] = info.ModTime()
 		}
 	}
-	slices.SortFunc(files, func(a, b fs.DirEntry) int { return written[b.Name()].Compare(written[a.Name()]) })
+	slices.SortFunc(files, func(a, b string) int { return written[b].Compare(written[a]) })
 	for _, file := range files[maxEntries:] {
-		if err := os.Remove(filepath.Join(dir, file.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Remove(filepath.Join(dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

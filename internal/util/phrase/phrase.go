@@ -14,6 +14,15 @@ func Count[N int | uint64](n N, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// List is like [And] for values that have names.
+func List[T fmt.Stringer](items []T) string {
+	names := make([]string, len(items))
+	for i, item := range items {
+		names[i] = item.String()
+	}
+	return And(names)
+}
+
 // And joins items as in "a, b and c".
 func And(items []string) string {
 	if last := len(items) - 1; last > 0 {

@@ -2,7 +2,10 @@
 package printable
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
 	"unicode"
@@ -48,6 +51,18 @@ func JSON(text []byte) []byte {
 		}
 	}
 	return out
+}
+
+// WriteJSON writes a value on a line of its own, escaped by [JSON].
+func WriteJSON(w io.Writer, v any) error {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	_, err := w.Write(JSON(b.Bytes()))
+	return err
 }
 
 // bad is where the first character is that does not print, -1 when all do.
