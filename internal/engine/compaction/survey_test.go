@@ -97,9 +97,9 @@ func TestCanceledSurveyIsRepeated(t *testing.T) {
 	}
 	var faults faultmodel.Selection
 	require.Zero(t, Until(func() error { return context.Canceled }, rule.Snapshots, under, faults))
-	require.Equal(t, rule.FewWrites, For(rule.Snapshots, under, faults).Load.Writes)
+	require.Equal(t, rule.FewWrites, Until(nil, rule.Snapshots, under, faults).Load.Writes)
 	boots = 0
-	require.Equal(t, rule.FewWrites, For(rule.SnapshotRecovery, under, faults).Load.Writes)
+	require.Equal(t, rule.FewWrites, Until(nil, rule.SnapshotRecovery, under, faults).Load.Writes)
 	require.Zero(t, boots, "a complete survey serves every rule")
-	require.Zero(t, For(rule.Snapshots, builtIn, faults))
+	require.Zero(t, Until(nil, rule.Snapshots, builtIn, faults))
 }

@@ -92,7 +92,6 @@ type Span struct {
 	// Earliest and Latest bound the time at which it is due, in virtual time at the clock's last pace.
 	Earliest, Latest time.Duration
 	End              time.Duration
-	EndEvent         uint64
 	Ending           Ending
 }
 
@@ -167,7 +166,7 @@ func (n *Node) recordSpan(t Timer, start Stamp, shortest, longest time.Duration,
 	if n.m.record == nil || n.m.evidence == Reports || start.At == now {
 		return
 	}
-	s := Span{Node: n.id, Timer: t, Start: start, End: now, EndEvent: uint64(n.m.world.Event())}
+	s := Span{Node: n.id, Timer: t, Start: start, End: now}
 	s.Earliest, s.Latest, s.Ending = n.clock.after(start.At, shortest), n.clock.after(start.At, longest), how
 	n.m.record(s)
 }

@@ -59,7 +59,6 @@ type Host struct {
 	addrs         []netip.Addr
 	unreachable   []netip.AddrPort
 
-	dataDirs []string
 	// output holds the latest lines of all programs on the host.
 	output        Tail
 	closed        bool
@@ -110,7 +109,7 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 		config.Disk, config.DiskPrefix = env, h.diskPrefix()
 	}
 	configure(&config)
-	h.dataDirs, h.addrs = config.DataDirs, append([]netip.Addr{config.Addr}, config.ExtraAddrs...)
+	h.addrs = append([]netip.Addr{config.Addr}, config.ExtraAddrs...)
 	h.Kernel, err = bootReporting(h.simulation.machine, env, config, &h.simulation.assertions, h.ID, h.Warn)
 	if err != nil {
 		h.Abort(err)

@@ -85,8 +85,7 @@ func (w *walker) site(kind Kind, node ast.Node) uint32 {
 		}
 		switch {
 		case kind == Entry && !w.locals[use.Key()]: // a parameter's type
-		case use.Access == gosyntax.Call:
-			s.Calls = append(s.Calls, use.Name)
+		case use.Access == gosyntax.Call: // a function is no variable
 		case use.Access == gosyntax.Read && kind != Entry:
 			s.Reads = append(s.Reads, w.variable(name))
 		default:

@@ -57,8 +57,6 @@ type Site struct {
 	LastLine int32
 	// Reads and Writes index [Program].Variables.
 	Reads, Writes []int32
-	// Calls holds unqualified names.
-	Calls []string
 	// The sites after a Branch, and before the index Encloses, are in its statement. Those before Governs depend on it,
 	// which includes the statements that an early exit skips.
 	Encloses, Governs int32
