@@ -23,9 +23,6 @@ type comparison struct {
 	problems []string
 }
 
-// planned lists the public packages that the next release adds on purpose.
-var planned = []string{"raftsim/raft/nodeenv", "raftsim/raft/raftdef", "raftsim/scenarios/subjects/hashicorp/fsm"}
-
 func compare(old, now *module, closed bool) *comparison {
 	root, _, _ := strings.Cut(old.path, "/")
 	c := &comparison{root: root, current: map[*types.Named]*types.Named{}, released: map[*types.Named]*types.Named{}}
@@ -35,7 +32,7 @@ func compare(old, now *module, closed bool) *comparison {
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(now.public)) {
-		if closed && old.public[path] == nil && !slices.Contains(planned, path) {
+		if closed && old.public[path] == nil {
 			c.report(path, "the public package is new; move it below an internal directory")
 		}
 	}
