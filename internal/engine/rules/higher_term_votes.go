@@ -23,10 +23,7 @@ var voterIgnoresTerm = failure.Define(failure.Kind{
 // askLeaderless has a candidate with a stale log ask a node whose own election timer has fired.
 func askLeaderless(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, leader, d.Others(leader), 1)
+	v := situation.OpenSuccession(d, leader, 1)
 	if v == nil || !outgrow(d, leader, v.Candidates[0]) {
 		return
 	}

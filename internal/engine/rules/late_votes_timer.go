@@ -37,9 +37,7 @@ func votesDuringTimeout(d *situation.Tester) {
 // loneCandidate opens an election, and returns it with the former leader. v is nil if that fails.
 func loneCandidate(d *situation.Tester) (v *situation.Election, old raftdef.NodeID) {
 	old = d.Settle()
-	if old != raftdef.None {
-		v = situation.OpenElection(d, old, d.Others(old), 1)
-	}
+	v = situation.OpenSuccession(d, old, 1)
 	if v != nil {
 		v.Depose(d, old)
 	}

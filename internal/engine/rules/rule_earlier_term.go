@@ -54,10 +54,7 @@ func earlierTerms(d *situation.Tester) {
 // appendAtWinner delivers the leader's entry to its successor, before that has committed an entry that would conflict.
 func appendAtWinner(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, old, d.Others(old), 1)
+	v := situation.OpenSuccession(d, old, 1)
 	if v == nil {
 		return
 	}
@@ -83,10 +80,7 @@ func appendAtWinner(d *situation.Tester) {
 // appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.
 func appendAfterVote(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 1)
+	from, v := d.Trace().Mark(), situation.OpenSuccession(d, old, 1)
 	if v == nil {
 		return
 	}
@@ -119,10 +113,7 @@ func appendAfterSuccessor(d *situation.Tester) {
 // request of the term in between then reaches it.
 func outdatedVoteRequest(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)
+	from, v := d.Trace().Mark(), situation.OpenSuccession(d, old, 2)
 	if v == nil {
 		return
 	}

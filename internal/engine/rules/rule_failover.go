@@ -123,10 +123,7 @@ func stopLeader(d *situation.Tester) raftdef.NodeID {
 // splitVotes leaves a bare majority whose nodes are all candidates of one term, so that one has to campaign again.
 func splitVotes(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, leader, d.Others(leader), d.Majority())
+	v := situation.OpenSuccession(d, leader, d.Majority())
 	if v == nil {
 		return
 	}

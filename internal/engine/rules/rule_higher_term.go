@@ -156,10 +156,7 @@ func deposeByReply(d *situation.Tester) {
 // leader must step down although it refuses. A leader that adopts the term and leads on has no votes in it.
 func deposeByRequest(d *situation.Tester, behind bool) {
 	leader := d.Settle()
-	if leader == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, leader, d.Others(leader), 1)
+	v := situation.OpenSuccession(d, leader, 1)
 	if v == nil || behind && !outgrow(d, leader, v.Candidates[0]) {
 		return
 	}

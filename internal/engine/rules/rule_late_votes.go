@@ -131,10 +131,7 @@ func lostElection(d *situation.Tester, id raftdef.NodeID) bool {
 // votesAfterHigherTerm holds a candidate's votes until it has answered its rival in the next term.
 func votesAfterHigherTerm(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)
+	from, v := d.Trace().Mark(), situation.OpenSuccession(d, old, 2)
 	if v == nil {
 		return
 	}

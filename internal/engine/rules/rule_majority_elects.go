@@ -93,10 +93,7 @@ func campaignInMinority(d *situation.Tester) {
 // answerLate delivers too few votes shortly before their election ends. A repeated request may be waiting for them.
 func answerLate(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 1)
+	from, v := d.Trace().Mark(), situation.OpenSuccession(d, old, 1)
 	if v == nil {
 		return
 	}
@@ -111,10 +108,7 @@ func answerLate(d *situation.Tester) {
 // campaignAgainstRival gives a candidate one vote less than it needs, and a refusal.
 func campaignAgainstRival(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)
+	from, v := d.Trace().Mark(), situation.OpenSuccession(d, old, 2)
 	if v == nil {
 		return
 	}

@@ -148,10 +148,7 @@ func onlyJitter(gaps []time.Duration, tolerance time.Duration) bool {
 // still differ between nodes, and usually elect a leader, so they are a warning.
 func compareElections(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, leader, d.Others(leader), 1)
+	v := situation.OpenSuccession(d, leader, 1)
 	if v == nil {
 		return
 	}

@@ -55,10 +55,7 @@ type outdatedStream struct {
 // appendToLeaderless moves a voter into the next term, and then lets it hear only from the old leader.
 func appendToLeaderless(d *situation.Tester) {
 	old := d.Settle()
-	if old == raftdef.None {
-		return
-	}
-	v := situation.OpenElection(d, old, d.Others(old), 1)
+	v := situation.OpenSuccession(d, old, 1)
 	if v == nil {
 		return
 	}

@@ -105,6 +105,14 @@ func OpenElection(d *Tester, leader raftdef.NodeID, ids []raftdef.NodeID, count 
 	return Campaign(d, from, TimeOut(d, ids, count))
 }
 
+// OpenSuccession is [OpenElection] among a leader's followers. It returns nil if leader is raftdef.None.
+func OpenSuccession(d *Tester, leader raftdef.NodeID, count int) *Election {
+	if leader == raftdef.None {
+		return nil
+	}
+	return OpenElection(d, leader, d.Others(leader), count)
+}
+
 // Campaign takes nodes whose timers have fired since a mark through their pre-votes. These are released together,
 // because a candidate refuses pre-votes for its own term. It returns nil unless they all campaign in one term.
 func Campaign(d *Tester, from trace.Mark, candidates []raftdef.NodeID) *Election {
