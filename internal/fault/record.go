@@ -57,14 +57,8 @@ func (r *Record) Close(f *Fault) {
 		return
 	}
 	f.End, f.state = r.Now(), closed
-	r.settings, r.awaiting = without(r.settings, f), without(r.awaiting, f)
-}
-
-func without(faults []*Fault, f *Fault) []*Fault {
-	if i := slices.Index(faults, f); i >= 0 {
-		return slices.Delete(faults, i, i+1)
-	}
-	return faults
+	same := func(other *Fault) bool { return other == f }
+	r.settings, r.awaiting = slices.DeleteFunc(r.settings, same), slices.DeleteFunc(r.awaiting, same)
 }
 
 // Apply attributes the changes that a function makes to the simulation to one fault.

@@ -42,7 +42,7 @@ const ScenarioSeeds = 5
 
 // laterStages returns the generated stages in their usual order. Only a costly subject has rules left for them.
 func (r *Runner) laterStages() []*stage {
-	// The amounts follow the catches and costs that `make stages` measures.
+	// Some bugs show only late in a stage, so run the planted bugs before reducing an amount.
 	walks, generated := amount{normal: 16, thorough: 200}, amount{normal: 20, thorough: 500}
 	if r.stepped() && !r.costly() {
 		walks, generated = amount{normal: 200, thorough: 2000}, amount{normal: 500, thorough: 10_000}
@@ -71,17 +71,6 @@ func (r *Runner) laterStages() []*stage {
 	return slices.DeleteFunc(all, func(st *stage) bool {
 		return len(st.paths) == 0 || !r.costly() && slices.Contains(cases.AllRulePaths(), st.paths[0])
 	})
-}
-
-// Stages returns the titles of the generated stages of a subject's default run, in their usual order.
-func Stages(under *subject.Subject) []string {
-	var q Request
-	q.Sweep.Run.Subject = under
-	titles := []string{firstStage}
-	for _, st := range NewRunner(q).laterStages() {
-		titles = append(titles, st.title)
-	}
-	return titles
 }
 
 // LaterTests returns the tests of the generated stages that follow the first, with the seeds of the normal effort.

@@ -108,7 +108,7 @@ func (s Symptom) Cause() Cause {
 func (s Symptom) LocatedBySite() bool {
 	k := failure.Lookup(s.Check, s.Code)
 	panicked := k == failure.Panic || k == failure.Halt && strings.Contains(s.Fields.Reason, "panic")
-	// Python's site may be in a library, which fails there for many callers.
+	// An exception inside a Python library has the same site for every caller, so it identifies no bug.
 	e := exception.Parse(s.Fields.Traceback)
 	return s.Site != "" && (panicked || e != nil && strings.HasPrefix(s.Site, e.Own()[0].Function+" "))
 }

@@ -71,15 +71,15 @@ func (r *Recorder) addSpells(f *fault.Fault, from, to int) {
 		for i := range r.Nodes {
 			if text := r.describeLinks(f, r.Nodes[i].ID); text != "" {
 				add(r.Nodes[i].ID, text)
-				r.Spells[len(r.Spells)-1].peers = new(peersOf(f, r.Nodes[i].ID))
+				r.Spells[len(r.Spells)-1].peers = new(PeersOf(f.Links, r.Nodes[i].ID))
 			}
 		}
 	}
 }
 
-// peersOf returns the other ends of a node's links among those of a fault.
-func peersOf(f *fault.Fault, id raftdef.NodeID) (peers []raftdef.NodeID) {
-	for _, l := range f.Links {
+// PeersOf returns the other ends of a node's links.
+func PeersOf(links []fault.Link, id raftdef.NodeID) (peers []raftdef.NodeID) {
+	for _, l := range links {
 		if l.From == id {
 			peers = append(peers, l.To)
 		} else if l.To == id {

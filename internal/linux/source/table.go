@@ -12,6 +12,8 @@ import (
 	"hash/fnv"
 	"io"
 	"slices"
+
+	"raftsim/internal/util/lists"
 )
 
 // Language says how a program's lines were found.
@@ -162,26 +164,6 @@ func (t *Table) finish() {
 	t.fileIndex, t.functionIndex = nil, nil
 }
 
-func (t *Table) file(name string) int32 {
-	index, ok := t.fileIndex[name]
-	if !ok {
-		if t.fileIndex == nil {
-			t.fileIndex = map[string]int32{}
-		}
-		index = int32(len(t.Files))
-		t.Files, t.fileIndex[name] = append(t.Files, name), index
-	}
-	return index
-}
+func (t *Table) file(name string) int32 { return lists.Intern(&t.Files, &t.fileIndex, name) }
 
-func (t *Table) function(f Function) int32 {
-	index, ok := t.functionIndex[f]
-	if !ok {
-		if t.functionIndex == nil {
-			t.functionIndex = map[Function]int32{}
-		}
-		index = int32(len(t.Functions))
-		t.Functions, t.functionIndex[f] = append(t.Functions, f), index
-	}
-	return index
-}
+func (t *Table) function(f Function) int32 { return lists.Intern(&t.Functions, &t.functionIndex, f) }

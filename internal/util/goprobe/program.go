@@ -3,6 +3,8 @@ package goprobe
 import (
 	"hash/crc32"
 	"strconv"
+
+	"raftsim/internal/util/lists"
 )
 
 // Program describes the instrumented files of a build. The zero value is empty.
@@ -82,14 +84,4 @@ func (p *Program) addSite(s Site, declaration string, ordinal int) uint32 {
 	}
 }
 
-func (p *Program) variable(name string) int32 {
-	index, ok := p.variables[name]
-	if !ok {
-		if p.variables == nil {
-			p.variables = map[string]int32{}
-		}
-		index = int32(len(p.Variables))
-		p.Variables, p.variables[name] = append(p.Variables, name), index
-	}
-	return index
-}
+func (p *Program) variable(name string) int32 { return lists.Intern(&p.Variables, &p.variables, name) }

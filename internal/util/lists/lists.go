@@ -12,3 +12,16 @@ func AppendNew[S ~[]T, T comparable](list S, items ...T) S {
 	}
 	return list
 }
+
+// Intern returns the position of an item in a list, to which it appends a new one. positions may point to a nil map.
+func Intern[T comparable](list *[]T, positions *map[T]int32, item T) int32 {
+	if *positions == nil {
+		*positions = map[T]int32{}
+	}
+	position, ok := (*positions)[item]
+	if !ok {
+		position = int32(len(*list))
+		*list, (*positions)[item] = append(*list, item), position
+	}
+	return position
+}
