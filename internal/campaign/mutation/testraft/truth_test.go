@@ -50,10 +50,15 @@ func TestTwoBugsGetNoThirdCause(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
+	seconds := stallingBugs
+	if !tier.Includes(t, tier.All) {
+		seconds = tier.Sample(t, stallingBugs, len(stallingBugs)/4)
+	}
 	for i, first := range explanations {
 		// Every third bug, and each that stalls, runs its scenario beside a second one.
 		second := stallingBugs[i%len(stallingBugs)]
-		if first.bug == second || i%3 != 0 && !slices.Contains(stallingBugs, first.bug) {
+		if !slices.Contains(seconds, second) || first.bug == second ||
+			i%3 != 0 && !slices.Contains(stallingBugs, first.bug) {
 			continue
 		}
 		t.Run(first.bug+","+second, func(t *testing.T) {
