@@ -20,3 +20,4 @@ expect:
   - always: safety
   - by: 4s
     lag: "< 20"
+    on: n3
