@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -184,6 +185,40 @@ func TestOnlyADifferenceTurnsOffClose(t *testing.T) {
 			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
 			require.Zero(t, code, "%s: %s", traits, out)
 		}
+	}
+}
+
+// TestKeptMachinesOfUser closes its machines after an assertion that ends the test in every child.
+func TestKeptMachinesOfUser(t *testing.T) {
+	type wrapper struct{ *closing }
+	var mu sync.Mutex
+	var kept []*closing
+	app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
+	app.New = func() subject.StateMachine[int64, bool] {
+		stop := make(chan struct{})
+		m := &closing{close: func() { close(stop) }}
+		mu.Lock()
+		defer mu.Unlock()
+		if has("last") {
+			kept = nil
+		}
+		kept = append(kept, m)
+		if has("wrapped") {
+			return wrapper{m}
+		}
+		return m
+	}
+	require.True(t, runs(t, app.Subject()))
+	for _, m := range kept {
+		m.Close()
+	}
+}
+
+func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, traits := range []string{"", "last", "wrapped"} {
+		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=KeptMachinesOfUser")
+		require.Zero(t, code, "%s: %s", traits, out)
 	}
 }
 
