@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"math/big"
 	"net"
 	"net/url"
@@ -20,7 +21,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/raft"
 	"raftsim/raft/server"
 )
 
@@ -106,12 +106,7 @@ func makeCerts(s streams, f *certsFlags, now time.Time) error {
 	if err := i.authority(s); err != nil {
 		return err
 	}
-	var ids []raft.NodeID
-	for id := range f.nodes {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	for _, id := range ids {
+	for _, id := range slices.Sorted(maps.Keys(f.nodes)) {
 		host := f.nodes[id]
 		if h, _, err := net.SplitHostPort(host); err == nil {
 			host = h

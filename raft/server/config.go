@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -176,12 +177,7 @@ func (c *Config) others() []raft.NodeID {
 }
 
 func sorted[T any](m map[raft.NodeID]T) []raft.NodeID {
-	ids := make([]raft.NodeID, 0, len(m))
-	for id := range m {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids
+	return slices.Sorted(maps.Keys(m))
 }
 
 // checkAddress says what is wrong with a host:port.

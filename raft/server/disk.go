@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -95,12 +96,7 @@ func (d *disk) path(name string) string { return filepath.Join(d.dir, name) }
 
 // List implements [wal.FS].
 func (d *disk) List() ([]string, error) {
-	names := make([]string, 0, len(d.names))
-	for name := range d.names {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names, nil
+	return slices.Sorted(maps.Keys(d.names)), nil
 }
 
 // ReadFile implements [wal.FS].

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 
 	"raftsim/internal/explain/narrative"
@@ -37,13 +38,8 @@ func milestones(r *recording.Run) []narrative.Step {
 		}
 		why[i] = true
 	}
-	var places []int
-	for i := range why {
-		places = append(places, i)
-	}
-	slices.Sort(places)
 	var steps []narrative.Step
-	for _, i := range places {
+	for _, i := range slices.Sorted(maps.Keys(why)) {
 		if e := &r.Events[i]; e.Kind != recording.Gap {
 			steps = append(steps, narrative.Step{Event: e.ID, Part: i - r.Place(e.ID), At: e.At, Text: r.Sentence(i)})
 		}

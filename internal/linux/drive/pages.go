@@ -1,6 +1,9 @@
 package drive
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // PageSize is the unit of caching and of allocation.
 const PageSize = 4096
@@ -22,12 +25,7 @@ func (p *Pages) Has(index int64) bool { return p.pages[index] != nil }
 
 // Indexes returns the sorted indexes of the pages that were written.
 func (p *Pages) Indexes() []int64 {
-	indexes := make([]int64, 0, len(p.pages))
-	for index := range p.pages {
-		indexes = append(indexes, index)
-	}
-	slices.Sort(indexes)
-	return indexes
+	return slices.Sorted(maps.Keys(p.pages))
 }
 
 // Read fills b from an offset.

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -230,11 +231,7 @@ func (r *reader) knows(id raftdef.NodeID) bool {
 
 // joiners lists those who join, in order, for messages: "", or ", and n6, n7 that join".
 func (r *reader) joiners() string {
-	var ids []raftdef.NodeID
-	for id := range r.joining {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
+	ids := slices.Sorted(maps.Keys(r.joining))
 	if len(ids) == 0 {
 		return ""
 	}
