@@ -191,6 +191,10 @@ func TestOnlyADifferenceTurnsOffClose(t *testing.T) {
 // TestKeptMachinesOfUser closes its machines after an assertion that ends the test in every child.
 func TestKeptMachinesOfUser(t *testing.T) {
 	type wrapper struct{ *closing }
+	type machine interface {
+		subject.StateMachine[int64, bool]
+		Close()
+	}
 	var mu sync.Mutex
 	var kept []*closing
 	app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
@@ -203,8 +207,13 @@ func TestKeptMachinesOfUser(t *testing.T) {
 			kept = nil
 		}
 		kept = append(kept, m)
-		if has("wrapped") {
+		switch {
+		case has("value"):
 			return wrapper{m}
+		case has("pointer"):
+			return &wrapper{m}
+		case has("interface"):
+			return &struct{ machine }{m}
 		}
 		return m
 	}
@@ -216,7 +225,7 @@ func TestKeptMachinesOfUser(t *testing.T) {
 
 func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, traits := range []string{"", "last", "wrapped"} {
+	for _, traits := range []string{"", "last", "value", "pointer", "interface"} {
 		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=KeptMachinesOfUser")
 		require.Zero(t, code, "%s: %s", traits, out)
 	}
