@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -148,10 +149,7 @@ func printStatus(s streams, f *clientFlags, r *raftpb.StatusReply) error {
 			fmt.Fprintf(w, "%s\t%s\t%s\t-\t-\t-\t-\t-\t-\t-\tno: %s\n", n.ID, oneLine(n.Address), n.Membership, oneLine(n.Error))
 			continue
 		}
-		leader := n.Leader
-		if leader == "" {
-			leader = "-"
-		}
+		leader := cmp.Or(n.Leader, "-")
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%d\t%d\t%d\t%s\tyes\n",
 			n.ID, oneLine(n.Address), n.Membership, oneLine(n.Role), n.Term, leader, n.Commit, n.Applied, n.Lag, size(n.LogBytes))
 	}

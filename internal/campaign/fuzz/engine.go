@@ -305,10 +305,7 @@ func newStrategy(o *Options) (strategy, error) {
 	if o.Shard.Total == 0 {
 		o.Shard = Shard{0, 1}
 	}
-	name := o.Strategy
-	if name == "" {
-		name = Swarm
-	}
+	name := cmp.Or(o.Strategy, Swarm)
 	o.Strategy = name
 	if name == Guided {
 		o.States = true

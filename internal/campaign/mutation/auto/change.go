@@ -1,6 +1,7 @@
 package auto
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -36,11 +37,7 @@ func (c *Change) Name() string {
 
 // Text describes the change, such as "a < b → a <= b".
 func (c *Change) Text() string {
-	is := oneLine(c.Is)
-	if is == "" {
-		is = "nothing"
-	}
-	return oneLine(c.Was) + " → " + is
+	return oneLine(c.Was) + " → " + cmp.Or(oneLine(c.Is), "nothing")
 }
 
 // mostText bounds how much of a piece of source is shown, in bytes.
