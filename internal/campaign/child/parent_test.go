@@ -206,7 +206,9 @@ func TestKeptMachinesOfUser(t *testing.T) {
 		if has("last") {
 			kept = nil
 		}
-		kept = append(kept, m)
+		if kept == nil || !has("first") {
+			kept = append(kept, m)
+		}
 		switch {
 		case has("value"):
 			return wrapper{m}
@@ -225,10 +227,32 @@ func TestKeptMachinesOfUser(t *testing.T) {
 
 func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, traits := range []string{"", "last", "value", "pointer", "interface"} {
+	for _, traits := range []string{"", "first", "last", "value", "pointer", "interface"} {
 		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=KeptMachinesOfUser")
 		require.Zero(t, code, "%s: %s", traits, out)
 	}
+}
+
+// TestSiblingsOfUser needs Close in a subtest that keeps its machines. Its other subtest fails in every child.
+func TestSiblingsOfUser(t *testing.T) {
+	t.Run("keeps", func(t *testing.T) {
+		var closed atomic.Bool
+		app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
+		app.New = func() subject.StateMachine[int64, bool] {
+			m := &closing{close: func() { closed.Store(true) }}
+			t.Cleanup(m.Close)
+			return m
+		}
+		runs(t, app.Subject())
+		require.Equal(t, has("opt-in"), closed.Load())
+	})
+	t.Run("asserts", func(t *testing.T) { require.True(t, runs(t, leases(false))) })
+}
+
+func TestAnotherSubtestDoesNotTurnOffClose(t *testing.T) {
+	tier.Require(t, tier.CI)
+	out, code := asUser(t, t.TempDir(), "opt-in", "-test.run=SiblingsOfUser")
+	require.Zero(t, code, out)
 }
 
 func TestFailureSaysThatCloseWasNotCalled(t *testing.T) {
