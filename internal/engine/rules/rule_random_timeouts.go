@@ -198,7 +198,12 @@ func compareElections(d *situation.Tester) {
 	case spread(gaps) <= timerTolerance(d):
 		warnOfRepeats(d, id, gaps, "equal", "exactly")
 	case d.Subject.Capabilities().Has(capability.OpaqueEvents): // only a program's timers have jitter
-		sample(jitterSamples, func() bool { return scattered(gaps, timerTolerance(d)) })
+		varied := func() bool { return scattered(gaps, timerTolerance(d)) }
+		sample(timeoutSamples, varied)
+		if !varied() { // a candidate that waits for a peer, as in a handshake, may keep the pace of that peer's slow clock
+			d.Pace(driver.EvenClock, d.Voters()...)
+			sample(jitterSamples, varied)
+		}
 		// As above, requests may show the timeout of a call, or rounds of pre-votes, instead of elections.
 		if onlyJitter(gaps, timerTolerance(d)) && !hidesElections(d.Trace(), from, id, leader) &&
 			median(gaps) <= d.Timeouts(5)/4 && d.Trace().Node(id).Term >= v.Term+jitterSamples-lateTicks {

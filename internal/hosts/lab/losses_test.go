@@ -63,6 +63,25 @@ func TestPolledTimeoutThatIsDrawnOnce(t *testing.T) {
 	require.Zero(t, warnings("minTimeout+rand.N(minTimeout)"))
 }
 
+// A candidate greets its peers before each election. That outlasts any timeout only while their clocks are slowed.
+func TestSlowPeersDoNotMakeTimeoutsRepeat(t *testing.T) {
+	tier.Require(t, tier.CI)
+	dir := writeRepaired(t, "time.After(wait)", `rf.greet(was == "candidate", time.After(wait))`,
+		"func (rf *Raft) campaign() {", `type Greeting struct{ Text string }
+		var greetings int
+		func (rf *Raft) Greet(_, _ *Greeting) { time.Sleep(17 * time.Millisecond) }
+		func (rf *Raft) greet(campaigns bool, timer <-chan time.Time) <-chan time.Time {
+			if campaigns {
+				rf.peers[(rf.me+1)%3].Call("Raft.Greet", &Greeting{"hello"}, &Greeting{})
+				greetings++
+				time.Sleep(time.Duration(greetings%4/3) * 8 * time.Millisecond)
+			}
+			return timer
+		}
+		func (rf *Raft) campaign() {`)
+	require.NotContains(t, buildCommand(t)(t, 0, dir, "run rules/random-timeouts --seeds 1..3"), "timeouts in a row")
+}
+
 func TestFirstPanicIsPrintedAtOnce(t *testing.T) {
 	tier.Require(t, tier.CI)
 	dir := writeRepaired(t, "index <= rf.last() && rf.termAt", "rf.termAt")
