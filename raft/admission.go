@@ -44,8 +44,8 @@ func (c *Core) breach(m *Message, format string, args ...any) error {
 const maxTerm Term = 1 << 63
 
 // admit decides whether [Core.Step] may act on a message. It precedes the rules of Raft, so that a rejected message
-// cannot change the term. from is the sender's member position, or -1; the sender of a vote or an acknowledgement is
-// always a member.
+// cannot change the term. from is the sender's member position, or -1 for a non-member and for a leader's entries or
+// snapshot. The sender of a vote or an acknowledgement is always a member.
 func (c *Core) admit(now time.Duration, m *Message) (from int, err error) {
 	switch {
 	case m.To != c.id || m.From == None || m.From == c.id || !m.Kind.Valid() || m.Incarnation == 0:
@@ -54,17 +54,16 @@ func (c *Core) admit(now time.Duration, m *Message) (from int, err error) {
 		return -1, ErrOtherCluster
 	case m.Term > maxTerm, m.Term == 0 && m.Kind != MsgRequestPreVote && m.Kind != MsgPreVoteReply:
 		return -1, ErrMalformed // only a pre-vote precedes the first term
+	// The leader may belong to a configuration that this node has yet to receive (dissertation §4.1).
+	case m.Kind == MsgAppendEntries && len(m.Append.Entries) == 0:
+		return -1, nil
+	case m.Kind == MsgAppendEntries:
+		return -1, c.validateAppend(m)
+	case m.Kind == MsgInstallSnapshot:
+		return -1, c.validateInstall(m)
 	}
 	from = c.members.place(m.From)
-	switch {
-	// The leader may belong to a configuration that this node has yet to receive (dissertation §4.1).
-	case m.Kind == MsgAppendEntries:
-		if len(m.Append.Entries) > 0 {
-			err = c.validateAppend(m)
-		}
-	case m.Kind == MsgInstallSnapshot:
-		err = c.validateInstall(m)
-	case from < 0 || c.members.incarnations[from] != m.Incarnation:
+	if from < 0 || c.members.incarnations[from] != m.Incarnation {
 		err = c.admitUnlisted(now, m, from)
 	}
 	return from, err

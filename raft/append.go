@@ -17,7 +17,7 @@ func (c *Core) handleAppend(now time.Duration, m *Message, stale bool) error {
 		return ErrForgotten
 	}
 	conflict := Index(0)
-	if len(a.Entries) > 0 {
+	if a.PrevIndex < c.log.last {
 		if conflict = c.findConflict(a); conflict != 0 && conflict <= c.log.commit {
 			return c.breach(m, "entry %d conflicts with a committed entry", conflict)
 		}
@@ -78,9 +78,6 @@ func (c *Core) validateAppend(m *Message) error {
 
 // findConflict returns the first index at which the message and the log have entries of different terms, or 0.
 func (c *Core) findConflict(a *AppendEntries) Index {
-	if a.PrevIndex >= c.log.last {
-		return 0
-	}
 	for k := range a.Entries {
 		e := &a.Entries[k]
 		if e.Index > c.log.last {

@@ -49,9 +49,6 @@ func (c *Core) commit(i Index) {
 // persistedEntries updates the leader's own matchIndex. It writes in parallel with its followers, so its copy counts
 // only once it is durable (dissertation §10.2.1).
 func (c *Core) persistedEntries(now time.Duration) {
-	if c.role != Leader || c.members.self < 0 {
-		return
-	}
 	if self := &c.lead.followers[c.members.self]; c.durable.index > self.Match {
 		self.Match = c.durable.index
 		if self.Match > c.log.commit {
