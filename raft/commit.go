@@ -46,8 +46,8 @@ func (c *Core) commit(i Index) {
 	c.log.commit = i
 }
 
-// persistedEntries updates the leader's own matchIndex. It writes in parallel with its followers, so its copy counts
-// only once it is durable (dissertation §10.2.1).
+// persistedEntries updates the matchIndex of a leader that is a member. It writes in parallel with its followers, so
+// its copy counts only once it is durable (dissertation §10.2.1).
 func (c *Core) persistedEntries(now time.Duration) {
 	if self := &c.lead.followers[c.members.self]; c.durable.index > self.Match {
 		self.Match = c.durable.index

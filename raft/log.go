@@ -88,6 +88,10 @@ func (l *log) append(es []Entry) {
 	if len(l.chunks) == 0 {
 		l.makeRoom(len(es))
 	}
+	if c := &l.chunks[len(l.chunks)-1]; len(es) <= cap(*c)-len(*c) && es[len(es)-1].Term == l.lastTerm() {
+		*c, l.last = append(*c, es...), l.last+Index(len(es)) // they start neither a chunk nor a run
+		return
+	}
 	for k := range es {
 		l.push(&es[k])
 	}
@@ -195,6 +199,12 @@ func (l *log) touch(i Index) {
 	}
 }
 
+// at returns entry i, base < i <= last.
+func (l *log) at(i Index) *Entry {
+	place := i - 1 - l.gone
+	return &l.chunks[place>>chunkBits][place&chunkMask]
+}
+
 // slice returns entries from lo, above base, up to hi, up to the end of lo's chunk, or as many as may go together, whichever
 // comes first; it is empty when lo > hi.
 func (l *log) slice(lo, hi Index) []Entry {
@@ -238,12 +248,8 @@ func (l *log) newerThan(index Index, term Term) bool {
 
 // size returns the size of the entries lo through hi, base < lo.
 func (l *log) size(lo, hi Index) (size int) {
-	for lo <= hi {
-		part := l.slice(lo, hi)
-		for k := range part {
-			size += part[k].Size()
-		}
-		lo += Index(len(part))
+	for i := lo; i <= hi; i++ {
+		size += l.at(i).Size()
 	}
 	return size
 }

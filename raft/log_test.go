@@ -58,7 +58,7 @@ func TestALogIsASliceOfEntries(t *testing.T) {
 		}
 		require.Equal(t, Index(len(model)), l.last)
 		for i := l.base + 1; i <= l.last; i++ {
-			require.Equal(t, model[i-1:i], l.slice(i, i))
+			require.Equal(t, model[i-1], *l.at(i))
 		}
 		for range 50 {
 			lo, hi := l.base+1+Index(r.IntN(int(l.last-l.base)+1)), l.base+Index(r.IntN(int(l.last-l.base)+1))
