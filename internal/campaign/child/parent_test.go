@@ -5,6 +5,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -233,26 +234,29 @@ func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
 	}
 }
 
-// TestSiblingsOfUser needs Close in a subtest that keeps its machines. Its other subtest fails in every child.
+// TestSiblingsOfUser keeps its machines in one subtest. Its last subtest fails in every child.
 func TestSiblingsOfUser(t *testing.T) {
+	var closed atomic.Bool
 	t.Run("keeps", func(t *testing.T) {
-		var closed atomic.Bool
 		app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
 		app.New = func() subject.StateMachine[int64, bool] {
 			m := &closing{close: func() { closed.Store(true) }}
-			t.Cleanup(m.Close)
+			t.Cleanup(func() { runtime.KeepAlive(m) })
 			return m
 		}
 		runs(t, app.Subject())
-		require.Equal(t, has("opt-in"), closed.Load())
+		require.True(t, closed.Load() || !has("needs"))
 	})
+	t.Run("inspects", func(t *testing.T) { require.False(t, closed.Load() && has("objects")) })
 	t.Run("asserts", func(t *testing.T) { require.True(t, runs(t, leases(false))) })
 }
 
-func TestAnotherSubtestDoesNotTurnOffClose(t *testing.T) {
+func TestOnlyADifferenceInAnotherSubtestTurnsOffClose(t *testing.T) {
 	tier.Require(t, tier.CI)
-	out, code := asUser(t, t.TempDir(), "opt-in", "-test.run=SiblingsOfUser")
-	require.Zero(t, code, out)
+	for _, trait := range []string{"needs", "objects"} {
+		out, code := asUser(t, t.TempDir(), "opt-in "+trait, "-test.run=SiblingsOfUser")
+		require.Zero(t, code, "%s: %s", trait, out)
+	}
 }
 
 func TestFailureSaysThatCloseWasNotCalled(t *testing.T) {

@@ -200,7 +200,7 @@ func compareElections(d *situation.Tester) {
 	case d.Subject.Capabilities().Has(capability.OpaqueEvents): // only a program's timers have jitter
 		varied := func() bool { return scattered(gaps, timerTolerance(d)) }
 		sample(timeoutSamples, varied)
-		if !varied() { // a candidate that waits for a peer, as in a handshake, may keep the pace of that peer's slow clock
+		if !varied() { // a candidate that waits for a handshake may keep the pace of a peer's slowed clock
 			d.Pace(driver.EvenClock, d.Voters()...)
 			sample(jitterSamples, varied)
 		}
