@@ -80,10 +80,7 @@ func (c *Core) validateAppend(m *Message) error {
 func (c *Core) findConflict(a *AppendEntries) Index {
 	for k := range a.Entries {
 		e := &a.Entries[k]
-		if e.Index > c.log.last {
-			return 0
-		}
-		if e.Index >= c.log.base && c.log.term(e.Index) != e.Term {
+		if c.log.base <= e.Index && e.Index <= c.log.last && c.log.term(e.Index) != e.Term {
 			return e.Index
 		}
 	}

@@ -39,12 +39,13 @@ type clock struct {
 
 const million = 1_000_000
 
-// read returns the node's time. Most clocks keep the world's pace, and a division is slow.
+// read returns the node's time. It runs for every event, so it is small enough to inline, and seldom divides.
 func (c *clock) read(now time.Duration) time.Duration {
-	if c.drift == 0 {
-		return c.base + (now - c.since)
+	now -= c.since
+	if c.drift != 0 {
+		now = scaled(now, uint64(million+c.drift), million, false)
 	}
-	return c.base + scaled(now-c.since, uint64(million+c.drift), million, false)
+	return c.base + now
 }
 
 // when returns the world's time at which the clock has reached a time of the node's.
