@@ -69,9 +69,6 @@ func checkSteps(test string, under *subject.Subject, text string) error {
 			Reason: "the snapshots of one state differ, so only results were compared", Remedy: "add a Digest method",
 		})
 	}
-	if tester.Profile.ClockLimit == direct.SubtestAlone {
-		printGap(test, verdict.MachineClock, direct.SubtestAlone)
-	}
 	printGap(test, verdict.MachineInitial, tester.InitialLimit)
 	return nil
 }

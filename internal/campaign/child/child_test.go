@@ -84,6 +84,9 @@ func leases(ownClock bool) *subject.Subject {
 
 const scenario, clockBug = "name: short\nduration: 1s\nseeds: 1..2\nclients: {count: 2}", "the machine reads the clock"
 
+// passes matches the output of one passing subtest, whose only gap is that a child skips the others.
+const passes = `\A.*: not fully tested: clock-limited: .*other subtests.*\nPASS\n\z`
+
 func TestUser(t *testing.T) {
 	ownData := filepath.Join("data", fmt.Sprint(os.Getpid()))
 	t.Run("scenario (one)", func(t *testing.T) {
@@ -121,8 +124,9 @@ func TestOutcomes(t *testing.T) {
 		code   int
 		output string
 	}{
-		"opt-in":            {0, `\APASS\n\z`},
-		"opt-in cleans":     {0, `\APASS\n\z`},
+		"opt-in":            {0, passes},
+		"opt-in cleans":     {0, passes},
+		"opt-in waived":     {0, `\APASS\n\z`},
 		"opt-in second bug": {1, clockBug},
 		"bug":               {0, `not fully tested: .*add suite.AllowChildProcesses\(\) to TestMain`},
 		"opt-in locks bug":  {0, `not fully tested: .*did not reach this test.*the lock is held.*` + child.Variable},
@@ -167,18 +171,18 @@ func TestPrintedStepsFailUntilFixed(t *testing.T) {
 	steps, _, _ = strings.Cut(steps, "`")
 	require.Regexp(t, `\A\s*wait \S+(\s+apply .*){2}\s*\z`, steps, out)
 	requireSteps(t, steps, map[string]string{
-		"opt-in 1970 bug": clockBug, "opt-in 1970": `\APASS`, "1970 bug": "inconclusive: .*AllowChildProcesses",
+		"opt-in 1970 bug": clockBug, "opt-in 1970": passes, "1970 bug": "inconclusive: .*AllowChildProcesses",
 	})
 }
 
 func TestStepsOfEarlierReleases(t *testing.T) {
 	const from1970 = "wait 1242414h26m54.925925781s\n"
-	requireSteps(t, from1970+"apply 1\napply 2", map[string]string{"opt-in 1970 bug": clockBug, "opt-in 1970": `\APASS`})
+	requireSteps(t, from1970+"apply 1\napply 2", map[string]string{"opt-in 1970 bug": clockBug, "opt-in 1970": passes})
 	requireSteps(t, from1970+"apply 1704067200\napply 1704067201", map[string]string{
-		"opt-in bug": clockBug, "opt-in": `\APASS`,
+		"opt-in bug": clockBug, "opt-in": passes,
 	})
 	requireSteps(t, "apply 946684800\nwait 1h\napply 946684801", map[string]string{"opt-in bug": clockBug})
-	requireSteps(t, "apply 946684800\nwait 59m\napply 946684801", map[string]string{"opt-in bug": `\APASS`})
+	requireSteps(t, "apply 946684800\nwait 59m\napply 946684801", map[string]string{"opt-in bug": passes})
 }
 
 func requireSteps(t *testing.T, steps string, outputs map[string]string) {

@@ -1,11 +1,11 @@
 package child_test
 
 import (
+	"crypto/rand"
 	"flag"
 	"log"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -21,8 +21,6 @@ import (
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/suite"
 )
-
-const passes, subtestAlone = `\APASS\n\z`, "not fully tested: .*other subtests.*\nPASS"
 
 var settings []string
 
@@ -78,43 +76,31 @@ func TestChildGetsFlagsThatAnEarlierTestHasSet(t *testing.T) {
 	require.Contains(t, out, clockBug)
 }
 
+// TestSubtestsOfUser has phases that share a fixed path, so no child may repeat them.
 func TestSubtestsOfUser(t *testing.T) {
-	if !has("opt-in") {
-		return // its wait needs a child
+	if !has("phases") {
+		return
 	}
-	bug := has("bug")
-	t.Run("first", func(t *testing.T) {
-		if has("slow") {
-			for child.Active() {
-				time.Sleep(time.Hour)
-			}
-		} else if !runs(t, leases(false)) && has("panics") {
-			panic("no run")
-		}
-		bug = bug || has("enables")
-	})
-	t.Run("second", func(t *testing.T) {
-		t.Parallel()
-		suite.Steps(t, leases(bug), "apply 946684800\nwait 1h\napply 946684801")
+	id := []byte(rand.Text())
+	t.Run("prepare", func(t *testing.T) { require.NoError(t, os.WriteFile("id", id, 0o600)) })
+	t.Run("machine", func(t *testing.T) { runs(t, leases(has("bug"))) })
+	t.Run("steps", func(t *testing.T) { suite.Steps(t, leases(false), "apply 946684800\nwait 1h\napply 946684801") })
+	t.Run("verify", func(t *testing.T) {
+		stored, err := os.ReadFile("id")
+		require.NoError(t, err)
+		require.Equal(t, id, stored)
 	})
 }
 
-func TestChildRunsTheSameSubtests(t *testing.T) {
+func TestChildSkipsOtherSubtestsAndSaysSo(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, c := range []struct{ traits, args, want string }{
-		{"enables", "", clockBug},
-		{"enables", "/first|SubtestsOfUser/second", clockBug},
-		{"enables", "/second", passes},
-		{"enables", " -test.skip /first", passes},
-		{"panics", "", subtestAlone},
-		{"slow", "", subtestAlone},
-		{"panics bug", "", clockBug},
+	const gap = `: not fully tested: clock-limited: .*other subtests.*\n`
+	for traits, want := range map[string]string{
+		"":    `\A.*/machine` + gap + `.*/steps` + gap + `PASS\n\z`,
+		"bug": `\A.*/steps` + gap + `(?s).*` + clockBug,
 	} {
-		t.Run(c.traits, func(t *testing.T) {
-			t.Parallel()
-			out, _ := asUser(t, t.TempDir(), "opt-in "+c.traits, strings.Fields("-test.run SubtestsOfUser"+c.args)...)
-			require.Regexp(t, c.want, out, c.args)
-		})
+		out, _ := asUser(t, t.TempDir(), "opt-in phases "+traits, "-test.run=SubtestsOfUser", "-raftsim.strict")
+		require.Regexp(t, want, out)
 	}
 }
 
@@ -231,31 +217,6 @@ func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
 	for _, traits := range []string{"", "first", "last", "value", "pointer", "interface"} {
 		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=KeptMachinesOfUser")
 		require.Zero(t, code, "%s: %s", traits, out)
-	}
-}
-
-// TestSiblingsOfUser keeps its machines in one subtest. Its last subtest fails in every child.
-func TestSiblingsOfUser(t *testing.T) {
-	var closed atomic.Bool
-	t.Run("keeps", func(t *testing.T) {
-		app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
-		app.New = func() subject.StateMachine[int64, bool] {
-			m := &closing{close: func() { closed.Store(true) }}
-			t.Cleanup(func() { runtime.KeepAlive(m) })
-			return m
-		}
-		runs(t, app.Subject())
-		require.True(t, closed.Load() || !has("needs"))
-	})
-	t.Run("inspects", func(t *testing.T) { require.False(t, closed.Load() && has("objects")) })
-	t.Run("asserts", func(t *testing.T) { require.True(t, runs(t, leases(false))) })
-}
-
-func TestOnlyADifferenceInAnotherSubtestTurnsOffClose(t *testing.T) {
-	tier.Require(t, tier.CI)
-	for _, trait := range []string{"needs", "objects"} {
-		out, code := asUser(t, t.TempDir(), "opt-in "+trait, "-test.run=SiblingsOfUser")
-		require.Zero(t, code, "%s: %s", trait, out)
 	}
 }
 

@@ -22,18 +22,6 @@ type pattern []string
 // runPatterns returns the alternatives of this process's -run flag.
 func runPatterns() []pattern { return parsePatterns(flag.Lookup("test.run").Value.String()) }
 
-// TopLevelPattern narrows this process's -run flag to the top-level test of a test, and keeps its choice of subtests.
-func TopLevelPattern(test string) string {
-	top, _, _ := strings.Cut(test, "/")
-	var alternatives []string
-	for _, p := range runPatterns() {
-		if rest, admits := p.below(top); admits {
-			alternatives = append(alternatives, strings.Join(append(pattern{"^" + top + "$"}, rest...), "/"))
-		}
-	}
-	return strings.Join(alternatives, "|")
-}
-
 // parsePatterns splits a value of -run as package testing does, at the slashes and bars outside any brackets.
 func parsePatterns(text string) (all []pattern) {
 	var current pattern

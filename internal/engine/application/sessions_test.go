@@ -195,7 +195,7 @@ func run(t *testing.T, text string, under *subject.Subject, seed uint64) scenari
 
 // withChildren lets a subject start child processes, as package suite does. A test can do so for only one subject.
 func withChildren(t *testing.T, under *subject.Subject) *subject.Subject {
-	child.AttachToTest(t, under, "")
+	child.AttachToTest(t, under)
 	if child.Active() {
 		t.SkipNow()
 	}

@@ -143,7 +143,7 @@ func openCounter(t *testing.T, switches []string) *subject.Subject {
 	}
 	under := app.Subject()
 	if slices.Contains(switches, "children") {
-		child.AttachToTest(t, under, "")
+		child.AttachToTest(t, under)
 	}
 	return under
 }

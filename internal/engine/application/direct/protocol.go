@@ -76,12 +76,6 @@ func (r *Reply) failure() *Failure {
 // Limit says why something was not tested, and what to do about it. The zero value means that it was.
 type Limit struct{ Reason, Remedy string }
 
-// SubtestAlone is the limit of trials that were complete, but may have had another machine than the parent.
-var SubtestAlone = Limit{
-	Reason: "the whole test ends early or is slow in a child process, so settings from other subtests were left out",
-	Remedy: "test the machine in a top-level test of its own",
-}
-
 // Launcher has a new child process answer a request, unless canceled reports true first. If there is no answer, it
 // returns the reason instead.
 type Launcher func(q Request, canceled func() bool) (Reply, Limit)

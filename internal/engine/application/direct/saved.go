@@ -12,7 +12,7 @@ func (t *Tester) Verify(steps []step) (*Failure, Limit) {
 		return t.isolate(f), Limit{}
 	}
 	switch {
-	case hasWaits(steps) && p.ClockLimit != Limit{} && p.ClockLimit != SubtestAlone:
+	case hasWaits(steps) && p.ClockLimit != Limit{}:
 		return nil, Limit{
 			Reason: "the machine's clock cannot advance that far: " + p.ClockLimit.Reason,
 			Remedy: p.ClockLimit.Remedy + "; or shorten or remove each wait",

@@ -120,7 +120,7 @@ func TestVerdicts(t *testing.T) {
 			return s
 		})
 		t.Run("store "+trait, func(t *testing.T) {
-			child.AttachToTest(t, under, "")
+			child.AttachToTest(t, under)
 			for seed := uint64(1); seed <= 2 && !child.Active(); seed++ {
 				r := f.Run(seed, scenarios.Options{Subject: under})
 				if r.Code != want || want == "" && (r.Verdict != scenarios.Pass || slices.Contains(r.Exemptions, "clock-limited")) {
