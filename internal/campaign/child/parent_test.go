@@ -3,6 +3,7 @@ package child_test
 import (
 	"crypto/rand"
 	"flag"
+	"fmt"
 	"log"
 	"os"
 	"path/filepath"
@@ -116,6 +117,9 @@ func TestCloseOfUser(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, shared.Close()) })
 	var open, sent atomic.Int64
+	if has("checks") {
+		t.Cleanup(func() { require.Zero(t, open.Load()) })
+	}
 	release := func() {
 		open.Add(-1)
 		t.Log("closed")
@@ -130,7 +134,7 @@ func TestCloseOfUser(t *testing.T) {
 	app := subject.Application[int64, bool]{Name: "closing"}
 	app.New = func() subject.StateMachine[int64, bool] {
 		switch exhausted := open.Add(1) > 3; {
-		case exhausted && has("new-panics"):
+		case exhausted && has("new-panics"), open.Load() > 50 && has("pool"):
 			panic("no connection")
 		case exhausted && has("new-exits"):
 			t.Fatal("no connection")
@@ -162,16 +166,43 @@ func TestCloseOfUser(t *testing.T) {
 		log.Fatal("no run")
 	}
 	require.True(t, ran, "at %v in %s", time.Now(), shared.Name())
-	require.Equal(t, has("opt-in") && !has("shares") && !has("objects"), open.Load() == 0)
+	fmt.Println("all closed:", open.Load() == 0)
 }
 
-func TestOnlyADifferenceTurnsOffClose(t *testing.T) {
+func TestControlDecidesOnClose(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, traits := range []string{"", "panics", "exits", "counts", "shares", "shares panics", "objects"} {
+	for traits, closed := range map[string]bool{
+		"checks": true, "checks panics": true, "counts": true, "pool": true, "pool exits": true,
+		"": false, "checks shares": false, "checks shares panics": false, "checks objects": false,
+	} {
 		for _, verbose := range []string{"-test.v=false", "-test.v"} {
 			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
-			require.Zero(t, code, "%s: %s", traits, out)
+			require.Contains(t, out, fmt.Sprint("all closed: ", closed), traits)
+			require.Equal(t, closed || traits == "", code == 0, "%s: %s", traits, out)
 		}
+	}
+}
+
+// TestSharedFileOfUser uses a file that Close releases, after an assertion that ends the test in every child.
+func TestSharedFileOfUser(t *testing.T) {
+	shared, err := os.Create(filepath.Join(t.TempDir(), "shared"))
+	require.NoError(t, err)
+	app := subject.Application[int64, bool]{Name: "shared", Generate: func(subject.Turn[bool]) int64 { return 1 }}
+	app.New = func() subject.StateMachine[int64, bool] { return &closing{close: func() { t.Log(shared.Close()) }} }
+	ran := runs(t, app.Subject())
+	if !ran && has("returns") {
+		t.Error("no run")
+		return
+	}
+	require.True(t, ran)
+	require.NoError(t, shared.Close())
+}
+
+func TestResourcesThatHiddenCodeUsesStayOpen(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, traits := range []string{"", "returns"} {
+		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=SharedFileOfUser")
+		require.Zero(t, code, "%s: %s", traits, out)
 	}
 }
 
@@ -184,10 +215,15 @@ func TestKeptMachinesOfUser(t *testing.T) {
 	}
 	var mu sync.Mutex
 	var kept []*closing
+	var closed atomic.Bool
+	t.Cleanup(func() { require.True(t, closed.Load()) }) // so the control suggests that the test needs Close
 	app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
 	app.New = func() subject.StateMachine[int64, bool] {
 		stop := make(chan struct{})
-		m := &closing{close: func() { close(stop) }}
+		m := &closing{close: func() {
+			close(stop)
+			closed.Store(true)
+		}}
 		mu.Lock()
 		defer mu.Unlock()
 		if has("last") {

@@ -25,12 +25,16 @@ func (t *Tester) managed(m statemachine.Machine) statemachine.Machine {
 	return m
 }
 
+// leftOpen is about the number of machines that two runs create. A control adds them, to exhaust a pool as runs would.
+const leftOpen = 100
+
 // tryClose returns the harm that a machine's own Close method does, if any. A server calls it once, when it exits, so
 // it may release something that all machines share. A machine that is in use during that call, and one that is created
 // after it, must therefore agree with one that has finished before. A control passes false for closes.
 func (t *Tester) tryClose(steps []step, closes bool) Limit {
 	t.closes, t.defersClose = false, closes
-	if steps == nil {
+	beforeRuns := steps == nil
+	if beforeRuns {
 		var cut *Failure
 		steps, cut = t.generate(sample{commands: 200})
 		if cut != nil {
@@ -66,6 +70,11 @@ func (t *Tester) tryClose(steps []step, closes bool) Limit {
 		}
 		restored.Close()
 		last.Close()
+		if beforeRuns && !closes {
+			for range leftOpen {
+				t.Spec.New()
+			}
+		}
 	})
 	if f != nil {
 		return Limit{Reason: phase + statemachine.Abridge(f.Text)}
