@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/child"
@@ -73,8 +74,10 @@ func TestFlagOfUserIsRead(t *testing.T) { runs(t, leases(*expiring)) }
 
 func TestChildGetsFlagsThatAnEarlierTestHasSet(t *testing.T) {
 	tier.Require(t, tier.CI)
-	out, _ := asUser(t, t.TempDir(), "opt-in", "-test.run=FlagOfUser")
-	require.Contains(t, out, clockBug)
+	for _, given := range []string{"-switch", "-expiring=false"} {
+		out, _ := asUser(t, t.TempDir(), "opt-in", "-test.run=FlagOfUser", given)
+		require.Contains(t, out, clockBug, given)
+	}
 }
 
 // TestSubtestsOfUser has phases that share a fixed path, so no child may repeat them.
@@ -84,7 +87,10 @@ func TestSubtestsOfUser(t *testing.T) {
 	}
 	id := []byte(rand.Text())
 	t.Run("prepare", func(t *testing.T) { require.NoError(t, os.WriteFile("id", id, 0o600)) })
-	t.Run("machine", func(t *testing.T) { runs(t, leases(has("bug"))) })
+	t.Run("machine", func(t *testing.T) {
+		runs(t, leases(false))
+		runs(t, leases(has("bug")))
+	})
 	t.Run("steps", func(t *testing.T) { suite.Steps(t, leases(false), "apply 946684800\nwait 1h\napply 946684801") })
 	t.Run("verify", func(t *testing.T) {
 		stored, err := os.ReadFile("id")
@@ -157,7 +163,7 @@ func TestCloseOfUser(t *testing.T) {
 	}
 	ran := runs(t, app.Subject())
 	if has("counts") {
-		require.Zero(t, open.Load())
+		assert.Zero(t, open.Load())
 	}
 	if !ran && has("panics") {
 		panic("no run")
@@ -165,15 +171,20 @@ func TestCloseOfUser(t *testing.T) {
 	if !ran && has("exits") {
 		log.Fatal("no run")
 	}
-	require.True(t, ran, "at %v in %s", time.Now(), shared.Name())
-	fmt.Println("all closed:", open.Load() == 0)
+	if has("fatal") {
+		require.True(t, ran)
+	}
+	assert.True(t, ran, "at %v in %s", time.Now(), shared.Name())
+	if ran {
+		fmt.Println("all closed:", open.Load() == 0)
+	}
 }
 
 func TestControlDecidesOnClose(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for traits, closed := range map[string]bool{
-		"checks": true, "checks panics": true, "counts": true, "pool": true, "pool exits": true,
-		"": false, "checks shares": false, "checks shares panics": false, "checks objects": false,
+		"checks": true, "counts": true, "pool": true, "": false, "checks shares": false, "checks objects": false,
+		"checks fatal": false, "checks panics": false, "checks exits": false,
 	} {
 		for _, verbose := range []string{"-test.v=false", "-test.v"} {
 			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
@@ -242,7 +253,9 @@ func TestKeptMachinesOfUser(t *testing.T) {
 		}
 		return m
 	}
-	require.True(t, runs(t, app.Subject()))
+	if !assert.True(t, runs(t, app.Subject())) {
+		return
+	}
 	for _, m := range kept {
 		m.Close()
 	}
