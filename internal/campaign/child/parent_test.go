@@ -124,11 +124,13 @@ func TestCloseOfUser(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, shared.Close()) })
 	var open, sent atomic.Int64
 	if has("checks") {
-		t.Cleanup(func() { require.Zero(t, open.Load()) })
+		t.Cleanup(func() { assert.Zero(t, open.Load()) })
 	}
 	release := func() {
 		open.Add(-1)
-		t.Log("closed")
+		if !has("encloses") { // a line in the log of an enclosing test would count as harm
+			t.Log("closed")
+		}
 		log.Print("closed")
 		if has("shares") {
 			t.Log(shared.Close())
@@ -161,11 +163,17 @@ func TestCloseOfUser(t *testing.T) {
 		suite.Scenario(t, scenario, scenarios.Options{Subject: app.Subject()})
 		return
 	}
-	ran := runs(t, app.Subject())
+	var ran bool
+	if has("encloses") {
+		t.Run("inner", func(t *testing.T) { ran = runs(t, app.Subject()) })
+	} else {
+		ran = runs(t, app.Subject())
+	}
 	if has("counts") {
 		assert.Zero(t, open.Load())
 	}
 	if !ran && has("panics") {
+		t.Fail()
 		panic("no run")
 	}
 	if !ran && has("exits") {
@@ -184,7 +192,7 @@ func TestControlDecidesOnClose(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for traits, closed := range map[string]bool{
 		"checks": true, "counts": true, "pool": true, "": false, "checks shares": false, "checks objects": false,
-		"checks fatal": false, "checks panics": false, "checks exits": false,
+		"checks fatal": false, "checks encloses fatal": false, "checks panics": false, "checks exits": false,
 	} {
 		for _, verbose := range []string{"-test.v=false", "-test.v"} {
 			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
