@@ -111,7 +111,7 @@ func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
 		}
 		s.Worst.Behind.keepWorse(m.furthest.ofSeed(run.Seed))
 		if m.furthest.Open {
-			s.Worst.EndsBehind.keepWorse(r.lagOf(raftdef.NodeID(id), m.applied).ofSeed(run.Seed))
+			s.Worst.EndsBehind.keepWorse(lagOf(now, raftdef.NodeID(id), m.reached, r.commit).ofSeed(run.Seed))
 		}
 	}
 	for id, m := range r.members {

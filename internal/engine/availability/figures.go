@@ -50,6 +50,9 @@ type Figures struct {
 	LatencyP99 Figure[time.Duration] `json:"latency_p99_ns,omitzero"`
 	LatencyMax Figure[time.Duration] `json:"latency_max_ns,omitzero"`
 	Abandoned  Figure[uint64]        `json:"abandoned,omitzero"`
+	// CorrectedP50 and CorrectedP99 include the requests that blocked clients did not send.
+	CorrectedP50 Figure[time.Duration] `json:"corrected_p50_ns,omitzero"`
+	CorrectedP99 Figure[time.Duration] `json:"corrected_p99_ns,omitzero"`
 
 	// Behind counts the committed entries that a running member lacked, and EndsBehind does so at the end.
 	Behind     Figure[uint64] `json:"behind,omitzero"`
@@ -66,6 +69,8 @@ func (f *Figures) merge(other *Figures) {
 	f.LatencyP99.keepWorse(other.LatencyP99)
 	f.LatencyMax.keepWorse(other.LatencyMax)
 	f.Abandoned.keepWorse(other.Abandoned)
+	f.CorrectedP50.keepWorse(other.CorrectedP50)
+	f.CorrectedP99.keepWorse(other.CorrectedP99)
 	f.Behind.keepWorse(other.Behind)
 	f.EndsBehind.keepWorse(other.EndsBehind)
 }
@@ -84,11 +89,7 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 		if !ever {
 			f.FirstLeader = length{Value: end, Open: true}.ofSeed(seed)
 		} else {
-			span := end + w.Leaderless - r.leaderless
-			if w.From > span/10 { // a share of the whole run would look better than it was
-				span -= w.From
-			}
-			f.Leaderless = length{Value: w.Leaderless, Of: span, Open: !led}.ofSeed(seed)
+			f.Leaderless = length{Value: w.Leaderless, Of: end + w.Leaderless - r.leaderless, Open: !led}.ofSeed(seed)
 		}
 	}
 	if s.Writes.Time > 0 {
@@ -100,6 +101,8 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 	f.Unserved = period(w.Unserved, fmt.Sprintf("c%d", w.UnservedClient))
 	f.LatencyP50 = length{Value: w.Latency(500_000)}.ofSeed(seed)
 	f.LatencyP99 = length{Value: w.Latency(990_000)}.ofSeed(seed)
+	f.CorrectedP50 = length{Value: measure.CorrectedLatency(w, 500_000)}.ofSeed(seed)
+	f.CorrectedP99 = length{Value: measure.CorrectedLatency(w, 990_000)}.ofSeed(seed)
 	f.LatencyMax = period(w.Slowest, "")
 	f.Abandoned = Figure[uint64]{Value: w.Abandoned, Of: w.Requests}.ofSeed(seed)
 }

@@ -19,9 +19,9 @@ type member struct {
 	stuckSince time.Duration
 	// seenAt is the last sample that had the member.
 	seenAt time.Duration
-	// restartedUntil ends the time in which a restarted member may still wait to learn the commit index again.
-	restartedUntil time.Duration
-	// furthest is the sample at which it lacked the most entries. It is open until the member has caught up.
+	// reached is the index from which its lag counts.
+	reached raftdef.Index
+	// furthest is the moment at which it lacked the most entries. It is open until the member has caught up.
 	furthest Figure[uint64]
 }
 
@@ -111,37 +111,31 @@ func (r *Recorder) Member(id raftdef.NodeID, applied, commit raftdef.Index, link
 		m.Demand(now)
 		m.target, m.stuckSince = commit, now
 	}
-	if applied < m.applied {
-		m.restartedUntil = now + r.grace
-	}
-	if now >= m.restartedUntil {
-		r.noteLag(id, applied)
-	}
 	m.applied, m.seenAt = applied, now
 }
 
-func (r *Recorder) noteLag(id raftdef.NodeID, applied raftdef.Index) {
-	furthest := &r.members[id].furthest
-	if applied < r.due {
-		furthest.keepWorse(r.lagOf(id, applied))
+// Lag records the index that a member has reached, running or not, and reports whether it is behind. While it is, each
+// change of that index needs a call.
+func (r *Recorder) Lag(now time.Duration, id raftdef.NodeID, reached, commit raftdef.Index) bool {
+	m, lowest := &r.members[id], reached
+	if m.furthest.Open {
+		lowest = min(reached, m.reached)
 	}
-	if r.due > 0 {
-		furthest.Open = applied < r.due
+	behind := reached < r.due || r.due == 0 && m.furthest.Open && reached < r.nextDue
+	if behind || m.furthest.Open {
+		m.furthest.keepWorse(lagOf(now, id, lowest, max(commit, r.commit)))
 	}
+	m.reached, m.furthest.Open = reached, behind
+	return behind
 }
 
-// lagOf returns the committed entries that a member lacks in the latest sample.
-func (r *Recorder) lagOf(id raftdef.NodeID, applied raftdef.Index) Figure[uint64] {
-	behind := r.commit - min(applied, r.commit)
-	return Figure[uint64]{Value: uint64(behind), Of: uint64(r.commit), At: r.sampledAt, Name: id.String()}
+// lagOf returns the committed entries that a member lacks.
+func lagOf(now time.Duration, id raftdef.NodeID, reached, commit raftdef.Index) Figure[uint64] {
+	return Figure[uint64]{Value: uint64(commit - min(reached, commit)), Of: uint64(commit), At: now, Name: id.String()}
 }
 
-// Absent adds a node to the latest sample that is no running member, or whose progress is unknown. A stopped member
-// falls behind from the index that it had reached.
-func (r *Recorder) Absent(id raftdef.NodeID, stopped bool, reached raftdef.Index) {
+// Absent adds a node to the latest sample that is no running member, or whose progress is unknown.
+func (r *Recorder) Absent(id raftdef.NodeID) {
 	m := &r.members[id]
-	if stopped {
-		r.noteLag(id, max(reached, m.applied))
-	}
 	m.Succeed(m.seenAt, r.patience)
 }

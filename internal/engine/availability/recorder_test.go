@@ -66,11 +66,14 @@ func TestOpenWaitNeedsADemandAndAQuorum(t *testing.T) {
 
 func TestMemberIsBehindOnlyAfterTheGrace(t *testing.T) {
 	// The leader commits an entry every 10 ms.
-	for behind, want := range map[raftdef.Index][]string{10: nil, 30: {"n2 ended 30 of 200 entries behind"}} {
+	for behind, want := range map[raftdef.Index][]string{
+		10: nil, 30: {"n2 was 40 of 60 entries behind at t=600ms", "n2 ended 30 of 200 entries behind"},
+	} {
 		r, _ := newRecorder()
 		for commit := raftdef.Index(40); commit <= 200; commit += 10 {
 			r.Log(time.Duration(commit)*10*time.Millisecond, true, false, commit)
 			r.Member(2, commit-behind, commit, func(raftdef.NodeID) bool { return true })
+			r.Lag(r.sampledAt, 2, commit-behind, commit)
 		}
 		require.Equal(t, want, r.Summarize(2*second, Run{}).members())
 	}

@@ -85,11 +85,8 @@ func (s *Summary) requests(brief bool) (clauses []string) {
 	if s.Answered == 0 && s.Requests > 0 {
 		clauses = append(clauses, "no request answered")
 	} else if f.LatencyMax.Value > 0 {
-		quantiles := "median " + s.bound("", "up to ") + length(f.LatencyP50.Value)
-		if p99 := length(f.LatencyP99.Value); !brief && p99 != length(f.LatencyMax.Value) {
-			quantiles += ", p99 " + p99
-		}
-		clauses = append(clauses, fmt.Sprintf("slowest request %s (%s)", length(f.LatencyMax.Value), quantiles))
+		median := s.bound("", "up to ") + length(f.LatencyP50.Value)
+		clauses = append(clauses, fmt.Sprintf("slowest request %s (median %s)", length(f.LatencyMax.Value), median))
 	}
 	return clauses
 }

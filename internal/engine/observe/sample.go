@@ -27,6 +27,9 @@ func SampleEvery(w *Watch, period time.Duration, take func()) {
 	w.sampler = sampler{every: period, take: take}
 }
 
+// Follow has a function called after each event of one node. nil ends that.
+func Follow(n *Node, afterEvent func(*Node)) { n.afterEvent = afterEvent }
+
 // LeaderLog returns a leader's commit index, and reports whether entries of its own term are known to be uncommitted.
 // Some heartbeats have no commit index, so messages show that only if one has had it after since.
 func LeaderLog(w *Watch, id raftdef.NodeID, since time.Duration) (commit raftdef.Index, pending bool) {
@@ -50,4 +53,12 @@ func Reached(w *Watch, n *Node) (index raftdef.Index, known bool) {
 		return 0, false
 	}
 	return max(s.Acked, w.wire.nodes[n.ID].last), true
+}
+
+// ReachedBefore returns the last entry that a node had reached before it stopped, and is not known to have lost.
+func ReachedBefore(w *Watch, n *Node) raftdef.Index {
+	if w.hidden.shown == subject.ShowsAll {
+		return min(n.reachedBefore, n.Seen.LastIndex)
+	}
+	return n.reachedBefore
 }

@@ -121,10 +121,10 @@ func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
 		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `; up to \d\d elections`},
 		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `requests refused in all$`},
 		{twoClients + led + "- {at: 1s, partition: [[n1, c1], rest]}", `; client c1 got no answer for [45][\d.]*s \(from t=`},
-		{twoClients + led + "- {during: 1s..5s, pause: n3}", `; n3 was \d+ of \d+ entries behind at t=4.\d+s, and caught up`},
+		{twoClients + led + "- {during: 1s..5s, pause: n3}", `; n3 was \d+ of \d+ entries behind at t=[45][.\d]*s, and caught up`},
 		{twoClients + led + "- {during: 3s..3010ms, crash: n3}", `slowest request \d+ms \(median up to \d+ms\)$`},
 		{twoClients + led + "- {at: 1s, crash: n3}", `\d+ms\); n3 ended out of service`},
-		{"timeline: [{during: 0s..3s, crash: all}, {at: 5s, crash: all}]", `then no leader for 1s of 2.\d+s`},
+		{"timeline: [{during: 0s..3s, crash: all}, {at: 5s, crash: all}]", `then no leader for 1s of 6s`},
 		// Each of these outages is shorter than an election timeout.
 		{slowTimeouts + led + "- {repeat: 5, every: 1s, timeline: [{at: 200ms, for: 500ms, pause: all}]}",
 			`then no leader for 2.5s of 6s `},

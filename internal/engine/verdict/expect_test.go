@@ -1,12 +1,14 @@
 package verdict_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/engine/verdict"
 	"raftsim/scenarios"
 )
 
@@ -47,4 +49,26 @@ func TestTermsAreThoseOfMembers(t *testing.T) {
 		"expect: [{members: [n1, n2, n3]}, {during: 3s..10s, terms: \"== 0\"}]"+scenariotest.Writers, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Greater(t, r.Term, uint64(5), "the removed ones stand for election in vain")
+}
+
+func TestBootIsNoLag(t *testing.T) {
+	run := func(faults string, limit uint64) scenarios.Result {
+		text := fmt.Sprintf("duration: 7s\ntimeline: [%s]\nexpect: {during: 1s..7s, lag: '<= %d'}", faults, limit)
+		return scenariotest.Play(t, text+"\nclients: {count: 2, rate: 50/s}", scenarios.Options{})
+	}
+	const restart = "{at: 4s, for: 500ms, crash: follower}"
+	for _, faults := range []string{restart, "{during: 2s..3s, apply: 50ms, on: follower}"} {
+		r := run(faults, 300)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		figure := verdict.Availability(&r).Worst.Behind.Value
+		require.Equal(t, scenarios.Pass, run(faults, figure).Verdict, faults)
+		require.Equal(t, scenarios.Violation, run(faults, figure-1).Verdict, faults)
+	}
+	require.Equal(t, scenarios.Pass, run("{at: 4s, for: 100ms, crash: all}", 300).Verdict)
+	for _, neverRecovers := range []string{
+		"{at: 6s, for: 100ms, crash: n3}, {at: 6s, partition: [[n3], rest]}",
+		"{at: 4s, crash: all}, {at: 4100ms, restart: n3}",
+	} {
+		scenariotest.RequireViolation(t, run(neverRecovers, 300), "counts", "n3 has not applied")
+	}
 }

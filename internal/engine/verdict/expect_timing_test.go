@@ -128,3 +128,26 @@ func TestProgressIsNotExpectedWhereRaftCannotMakeIt(t *testing.T) {
 		require.True(t, r.Measurements.NeverLed)
 	}
 }
+
+func TestPercentileThatHidesAnOutageWarns(t *testing.T) {
+	const outage = "{during: 5s..8s, pause: all}"
+	for _, c := range []struct {
+		entry, limit string
+		warns        bool
+	}{
+		{outage, `during: 1s..12s, latency: {p95: "< 200ms"}`, true},
+		{outage, `during: 1s..7500ms, latency: {put: {p90: "< 200ms"}}`, true},
+		{outage, `latency: {p50: "< 200ms"}`, false},
+		{outage, `latency: {p95: "< 5s"}`, false},
+		{outage, `during: 1s..5s, latency: {p95: "< 200ms"}`, false},
+		{"", `latency: {p95: "< 200ms"}`, false},
+	} {
+		r := scenariotest.Play(t, "duration: 12s\nclients: {count: 2, rate: 25/s, timeout: 10s}\n"+
+			"timeline: ["+c.entry+"]\nexpect: {"+c.limit+"}", scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, c.warns, len(r.Warnings) > 0, c)
+		if c.warns {
+			require.Regexp(t, "while they were blocked, for [12]s or more", r.Warnings[0])
+		}
+	}
+}

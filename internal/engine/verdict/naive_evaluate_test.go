@@ -72,12 +72,19 @@ func (r *recording) evaluate(want script.Want) truth {
 		same := func(a, b scenarios.NodeView) bool { return a.Applied == b.Applied && a.Digest == b.Digest }
 		return agreed(len(slices.CompactFunc(r.last().runningMembers(), same)) <= 1)
 	case script.Lag:
-		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
-			return !slices.ContainsFunc(f.runningMembers(), func(n scenarios.NodeView) bool {
-				chosen := w.On == nil || selects(*w.On, n)
-				return chosen && !compare(f.counts[script.Commits]-uint64(n.Applied), w.Lag.Op, w.Lag.Value)
+		holds := func(withRestarted bool) bool {
+			return r.always(w.By, w.From, w.To, func(f *frame) bool {
+				return !slices.ContainsFunc(f.runningMembers(), func(n scenarios.NodeView) bool {
+					chosen := w.On == nil || selects(*w.On, n)
+					if chosen && !withRestarted && n.Boots > 1 {
+						boot := r.at(max(f.at-5*r.scenario.Cluster.ElectionTimeout.Max, 0)).nodes[n.ID-1].Boots
+						chosen = boot == n.Boots
+					}
+					return chosen && !compare(f.counts[script.Commits]-uint64(n.Applied), w.Lag.Op, w.Lag.Value)
+				})
 			})
-		}))
+		}
+		return agreed(holds(true), holds(false)) // a node that has just restarted may still be booting
 	case script.Counts:
 		return r.count(w)
 	case script.Timing:
