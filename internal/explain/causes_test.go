@@ -86,12 +86,12 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		},
 		"outage at a random time": {
 			file:  scenario("{at: 1s..1100ms, for: 1s, pause: all}", `{downtime: "< 800ms"}`, ""),
-			cause: narrative.LateMajority, says: `reach a majority for a total of \S+ before 2`, keeps: []string{"pause"},
+			cause: narrative.NoMajority, says: `reach a majority after 1.*is paused`, keeps: []string{"pause"},
 		},
 		"failover across regions": {
 			file: scenario("{at: 1s..1100ms, crash: leader}", `{failover: "< 100ms"}`, five+
 				"network: {regions: {us: [n1, n2, n3], eu: [n4, n5]}, links: [{between: [us, eu], latency: 12ms}]}"),
-			cause: narrative.NoCampaign, says: `election started only at .* between us and eu`, keeps: []string{"crash"},
+			cause: narrative.NoCampaign, says: `waits for a leader.* between us and eu`, keeps: []string{"crash"},
 		},
 		"slow links": {
 			file: scenario("{at: 1s, network: {latency: 400ms, from: followers, to: leader}}",

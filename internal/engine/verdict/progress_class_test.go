@@ -22,7 +22,7 @@ func TestMissedDeadlineHasTheClassOfItsOwnPeriod(t *testing.T) {
 		commits + "timeline: [{during: 1s..2s, crash: all}]": failure.StallNoQuorum,
 		commits + "timeline: [{at: 1999ms, crash: leader}]":  failure.StallNoCampaign,
 		commits + "timeline: [{at: 2s, crash: leader}]":      failure.StallUnderLeader,
-		twoFailovers + "expect: [{failover: '< 10ms'}]":      failure.StallNoWinner,
+		twoFailovers + "expect: [{failover: '< 10ms'}]":      failure.StallNoQuorum,
 	} {
 		r := scenariotest.Play(t, "duration: 5s\n"+text, scenarios.Options{})
 		require.Equal(t, want, r.Fields.Stall, "%s\n%s", text, r.Line())

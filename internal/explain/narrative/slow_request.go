@@ -19,7 +19,7 @@ func slowestAttempts(q query, v *Violation) (attempts []int) {
 	}
 	byClient := map[uint16][]int{}
 	var clients []uint16
-	for i := v.since; i <= v.at; i++ {
+	for i, last := v.since, q.outageEnd(v); i <= last; i++ {
 		e, sent := &q.Events[i], q.CausedBy(i)
 		switch earlier := byClient[e.Client]; {
 		case e.Kind == recording.Gap:
@@ -39,14 +39,14 @@ func slowestAttempts(q query, v *Violation) (attempts []int) {
 
 // slowRequest follows the request with the longest wait, and names the node that took most of that time.
 func slowRequest(f *finder, v *Violation) Diagnosis {
-	attempts := slowestAttempts(f.query, v)
+	attempts, last := slowestAttempts(f.query, v), f.outageEnd(v)
 	if attempts == nil {
 		return Diagnosis{}
 	}
 	worst, longest, client := attempts[0], time.Duration(0), f.Events[attempts[0]].Client
 	for _, i := range attempts {
 		end := v.Fields.To
-		if k := slices.IndexFunc(f.Events[i+1:v.at+1], func(e event) bool { return e.Client == client }); k >= 0 {
+		if k := slices.IndexFunc(f.Events[i+1:last+1], func(e event) bool { return e.Client == client }); k >= 0 {
 			end = f.Events[i+1+k].At
 		}
 		if wait := end - f.Events[i].At; wait > longest {
@@ -58,7 +58,7 @@ func slowRequest(f *finder, v *Violation) Diagnosis {
 	f.add(worst, itself)
 	f.add(attempts[len(attempts)-1], cause)
 	f.spells(e.Node, worst)
-	f.add(f.lastEvent(worst, v.at, func(m *event) bool { return m.Cause == e.ID && m.From == e.Node }), itself)
+	f.add(f.lastEvent(worst, last, func(m *event) bool { return m.Cause == e.ID && m.From == e.Node }), itself)
 	if e.Kind != recording.Request {
 		return Diagnosis{}
 	}
