@@ -37,11 +37,11 @@ func (r *RPC) message(m *raftdef.Message) {
 	case raftdef.MsgVoteReply:
 		m.VoteReply.Granted = !r.Refused
 	case raftdef.MsgRequestPreVote:
-		m.Term--
+		m.Term = max(m.Term, 1) - 1
 		m.PreVote = raftdef.PreVote{Campaign: r.Term, LastIndex: r.Index, LastTerm: r.LogTerm}
 	case raftdef.MsgPreVoteReply:
 		if m.PreVoteReply.Granted = !r.Refused; !r.Refused {
-			m.Term--
+			m.Term = max(m.Term, 1) - 1 // a grant may have the voter's own term
 		}
 	case raftdef.MsgAppendEntries:
 		m.Append = raftdef.AppendEntries{PrevIndex: r.Index, PrevTerm: r.LogTerm, Commit: r.Commit, Entries: r.Entries}
