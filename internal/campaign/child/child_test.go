@@ -84,8 +84,8 @@ func leases(ownClock bool) *subject.Subject {
 
 const scenario, clockBug = "name: short\nduration: 1s\nseeds: 1..2\nclients: {count: 2}", "the machine reads the clock"
 
-// passes matches the output of one passing subtest, whose only gap is that a child skips the others.
-const passes = `\A.*: not fully tested: clock-limited: .*other subtests.*\nPASS\n\z`
+// passes matches the output of a test that passes without a gap.
+const passes = `\APASS\n\z`
 
 func TestUser(t *testing.T) {
 	ownData := filepath.Join("data", fmt.Sprint(os.Getpid()))

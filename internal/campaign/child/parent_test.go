@@ -99,13 +99,9 @@ func TestSubtestsOfUser(t *testing.T) {
 	})
 }
 
-func TestChildSkipsOtherSubtestsAndSaysSo(t *testing.T) {
+func TestChildSkipsOtherSubtests(t *testing.T) {
 	tier.Require(t, tier.CI)
-	const gap = `: not fully tested: clock-limited: .*other subtests.*\n`
-	for traits, want := range map[string]string{
-		"":    `\A.*/machine` + gap + `.*/steps` + gap + `PASS\n\z`,
-		"bug": `\A.*/steps` + gap + `(?s).*` + clockBug,
-	} {
+	for traits, want := range map[string]string{"": passes, "bug": clockBug} {
 		out, _ := asUser(t, t.TempDir(), "opt-in phases "+traits, "-test.run=SubtestsOfUser", "-raftsim.strict")
 		require.Regexp(t, want, out)
 	}
