@@ -49,6 +49,8 @@ func TestUnexpectedOutageNamesTheExpectationThatAcceptsIt(t *testing.T) {
 		{twoClients + "timeline: [{at: 3s, pause: all}]", "no quorum", false},
 		{twoClients + "timeline: [{during: 3s..6s, crash: all}]", "no quorum", false},
 		{slowTimeouts + twoClients + "timeline: [{at: 4500ms, crash: majority}]", "no quorum", false},
+		{slowTimeouts + twoClients + "timeline: [{at: 4s, disk: {sync: 1m}}]", "no entry was committed from", false},
+		{slowTimeouts + twoClients + "timeline: [{at: 4s, cut: {from: rest, to: leader}}]", "no entry was committed", false},
 		{"timeline: [{at: 0s, crash: all}]", "no leader was elected", true},
 	} {
 		a := accountOf(t, c.text, scenarios.Options{})
@@ -81,7 +83,9 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 
 		lost + `expect: {latency: {p50: "< 100ms"}}`:                  true,
 		lost + `expect: {during: 1s..3s, commits: ">= 1"}`:            true,
-		lost + "expect: {during: 2s..6s, elections: 0}":               false,
+		lost + "expect: {during: 2s..6s, elections: 0}":               true,
+		lost + `expect: {during: 3s..6s, rpcs: "< 5000"}`:             true,
+		stuck + `expect: {downtime: "< 2h"}`:                          true,
 		"cluster: {election_timeout: 6s..7s}":                         false,
 		slowTimeouts + "timeline: [{during: 1s..5900ms, crash: all}]": false,
 
@@ -96,6 +100,7 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		twoClients + "timeline: [{during: 1s..4s, crash: all}]":                false,
 		twoClients + "timeline: [{during: 5s..6s, crash: all}]":                false,
 		slowTimeouts + "timeline: [{at: 4600ms, crash: majority}]":             false,
+		slowTimeouts + twoClients + "timeline: [{at: 5s, disk: {sync: 1m}}]":   false,
 		twoClients + "timeline: [{at: 1s, apply: 300ms}]":                      false,
 		twoClients + "timeline: [{at: 1s, apply: 300ms, on: follower}]":        false,
 		twoClients + "timeline: [{at: 1s, partition: [[n1], rest]}]":           false,

@@ -70,8 +70,7 @@ func (r *Run) allows(want script.Want, wait availability.OpenWait) bool {
 		if w.Measure == script.Latency {
 			return wait.Service != availability.Replica && r.expectsUnanswered(w)
 		}
-		tolerates := w.Measure == script.Downtime && wait.Service != availability.Replica
-		return tolerates || demandsOutage(w) && w.Measure != script.FirstLeader
+		return demandsOutage(w) && w.Measure != script.FirstLeader
 	}
 	return demandsOutage(want)
 }
@@ -108,16 +107,15 @@ func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 	return until
 }
 
-// expectsAnythingAfter reports whether an expectation beyond safety reaches past a time. A total of the whole
-// run does not, because the time before may account for it. A dead cluster takes more: the expectation must demand an
-// outage, or be about that time alone.
-func (r *Run) expectsAnythingAfter(t time.Duration, dead bool) bool {
+// expectsOutageAfter reports whether an expectation demands an outage that reaches past a time. A total of the whole
+// run does not, because the time before may account for it.
+func (r *Run) expectsOutageAfter(t time.Duration) bool {
 	return slices.ContainsFunc(r.absoluteWants(), func(want script.Want) bool {
 		if total, ok := want.(script.Counts); ok && total.To == 0 || want.Key() == string(script.FirstLeader) {
 			return false
 		}
-		from, to, ok := periodOf(want, r.uptime.end)
-		return ok && to > t && (!dead || from >= t || demandsOutage(want))
+		_, to, _ := periodOf(want, r.uptime.end)
+		return to > t && demandsOutage(want)
 	})
 }
 
