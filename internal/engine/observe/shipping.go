@@ -24,9 +24,7 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
-	if from.firstSent.term != now.term {
-		from.firstSent = now
-	}
+	n.catchUp.noteChunk(m, p.w.world.Now())
 	if now.by == was.by && now.term == was.term && now.index == was.index {
 		n.shipping.changed = now.changed
 		return // the boot stays that in which it began: of a later one the leader may have yet to hear
@@ -41,25 +39,6 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 
 // snapshotted is a node that tells which snapshot is on its disk: the shipped replica.
 type snapshotted interface{ LatestSnapshot() raftdef.Index }
-
-// compacts checks at the end of a run that a log has at most snapshot_keep of the entries that its snapshot covers.
-func (p *promises) compacts(n *Node) {
-	r, ok := p.w.world.Process(n.ID).(snapshotted)
-	if !ok {
-		return
-	}
-	latest, keep := r.LatestSnapshot(), n.mostKept
-	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest && !n.mayRetain() {
-		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
-	}
-}
-
-// mayRetain reports whether a node leads, and has compacted its log for a snapshot that it has sent in this term. The
-// receiver may still need any later entry, because an acknowledgement within snapshot_keep also ends the transfer.
-func (n *Node) mayRetain() bool {
-	s := &n.Seen
-	return s.Role == raftdef.Leader && n.firstSent.term == s.Term && n.firstSent.index <= s.Base+n.mostKept
-}
 
 // precedes judges a node whose log begins later, since a snapshot is on the disk. The log has known the snapshot's term before: otherwise the next
 // boot would take the log for one that has lost its end.
