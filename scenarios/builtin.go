@@ -8,6 +8,7 @@ import "embed"
 //
 //go:embed basic-election.yaml
 //go:embed big-packets-lost.yaml
+//go:embed dead-member.yaml
 //go:embed even-split.yaml
 //go:embed failing-sync.yaml
 //go:embed flow-control.yaml

@@ -15,6 +15,7 @@ import (
 var proofs = map[string]string{
 	"basic-election":          "heartbeat-ignored",
 	"big-packets-lost":        "heartbeats-beside-entries",
+	"dead-member":             "change-needs-every-voter",
 	"even-split":              "quorum-third",
 	"failing-sync":            "ack-before-fsync",
 	"flow-control":            "window-ignored",
