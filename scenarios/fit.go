@@ -1,10 +1,8 @@
 package scenarios
 
 import (
-	"bytes"
 	"fmt"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -108,13 +106,21 @@ func (f File) SeedsFor(under *subject.Subject) script.Seeds {
 	return nil
 }
 
-// builtIn reports whether f is an unmodified built-in scenario.
-func (f File) builtIn() bool {
-	source, err := f.shippedSource()
-	return err == nil && bytes.Equal(source, f.Source)
-}
+// builtIn reports whether f has the text of a built-in scenario, whatever its path.
+func (f File) builtIn() bool { return shippedPaths[plainText(f.Source)] != "" }
 
-// shippedSource returns the text of the built-in scenario that has f's path.
-func (f File) shippedSource() ([]byte, error) {
-	return shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))
+// shippedPaths maps the text of each built-in scenario to its embedded file.
+var shippedPaths = func() map[string]string {
+	paths := map[string]string{}
+	for _, name := range append(shippedNames(), yamlsIn(path.Clean(chaosFolder))...) {
+		if source, err := shipped.ReadFile(name + extension); err == nil {
+			paths[plainText(source)] = name + extension
+		}
+	}
+	return paths
+}()
+
+// plainText undoes the changes that an editor or a checkout may make to a file.
+func plainText(source []byte) string {
+	return strings.Trim(strings.ReplaceAll(string(source), "\r\n", "\n"), "\ufeff\n")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/explain"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/sim"
@@ -67,7 +68,7 @@ func OpenTrace(path string) (*Trace, error) {
 		t.Close()
 		return nil, fmt.Errorf("cannot read the scenario in this trace from raftsim %s:\n%w", t.By, err)
 	}
-	f.shared = f.tracedFromBuiltIn(t.Source)
+	f.shared = f.shippedPath(testname.Of(t.Source)) != ""
 	f.Path, f.tracedFrom = path, t.Source
 	return &Trace{
 		File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, Failure: t.Failure,

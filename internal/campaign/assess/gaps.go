@@ -108,8 +108,14 @@ func (r *Runner) addAreas(l *gapList) {
 	}
 }
 
-// addSteps adds the parts of each scenario that had no effect, the states that it did not reach, and its measurements.
+// addSteps adds the parts of each scenario that had no effect, the states that it did not reach, and its measurements,
+// the largest miss first.
 func (a *Assessment) addSteps(l *gapList) {
+	type measurement struct {
+		triage.Gap
+		offBy uint64
+	}
+	var measured []measurement
 	for _, row := range a.Rows {
 		for _, g := range append(row.Account.StepGaps(nil), row.StateGaps()...) {
 			g.Scenario = row.Name
@@ -123,9 +129,13 @@ func (a *Assessment) addSteps(l *gapList) {
 				value := fmt.Sprintf("%s (seed %d; missed in %d of %s)", c.Reason, c.Seed, c.Runs(), countRuns(row.Runs))
 				g := triage.NewGap(triage.MeasurementGap, c.Name, value, "")
 				g.Scenario, g.State, g.Missed, g.Runs = row.Name, c.State, c.Runs(), row.Runs
-				l.add(g)
+				measured = append(measured, measurement{g, c.OffBy})
 			}
 		}
+	}
+	slices.SortStableFunc(measured, func(a, b measurement) int { return cmp.Compare(b.offBy, a.offBy) })
+	for _, m := range measured {
+		l.add(m.Gap)
 	}
 }
 

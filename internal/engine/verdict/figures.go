@@ -79,7 +79,8 @@ func (r *Run) repairsLog() bool {
 	})
 }
 
-// addMeasurement records the value with which the current expectation was missed.
+// addMeasurement records the value with which the current expectation was missed. Messages and bytes depend on the
+// design of a Raft, and are left out.
 func (r *Run) addMeasurement(k *failure.Kind, f failure.Fields, stall bool) {
 	found := finding(k, f)
 	found.At = r.Now()
@@ -88,7 +89,19 @@ func (r *Run) addMeasurement(k *failure.Kind, f failure.Fields, stall bool) {
 		r.expect.leaderOverdue = r.Now()
 	}
 	r.each(k.Check, func(o *obligation.Obligation) { o.Exempt("it describes the built-in Raft") })
+	if counts(k, &f, script.RPCs, script.Bytes) {
+		return
+	}
 	o := r.plan.Of(obligation.Measurement, failure.Location(&found.Fields)+found.Fields.Expected)
-	o.Stall = stall
+	o.Stall, o.OffBy = stall, offBy(k, &f)
 	o.Exempt(found.Detail)
+}
+
+// offBy implements [obligation.Obligation].OffBy.
+func offBy(k *failure.Kind, f *failure.Fields) uint64 {
+	got, want := uint64(f.Duration), uint64(f.Bound)
+	if k.Check == script.CountsHold {
+		got, want = f.Count, f.Limit
+	}
+	return 100 * (max(got, want) - min(got, want)) / max(got, want, 1)
 }

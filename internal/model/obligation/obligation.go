@@ -114,6 +114,8 @@ type Obligation struct {
 	Varies bool `json:"varies,omitempty"`
 	// Stall marks the measurement of a window without any commit.
 	Stall bool `json:"stall,omitempty"`
+	// OffBy is the difference between a measurement and its figure, in percent of the larger one, or 0 if unknown.
+	OffBy uint64 `json:"off_by,omitempty"`
 	// Reason says why the obligation is not shown or not applicable. Remedy, which may be empty, says what to change.
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`

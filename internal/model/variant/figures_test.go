@@ -1,15 +1,20 @@
 package variant_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/builtin"
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -25,7 +30,6 @@ func TestFiguresAreMeasurementsForAnotherRaft(t *testing.T) {
 	const forced = "timeline: [{at: 1s, timeout: follower}], "
 	for _, c := range []struct{ keys, measured string }{
 		{`expect: {commits: "> 9999"}`, "expected commits > 9999, but there were "},
-		{`expect: {rpcs: "< 2"}`, "expected rpcs < 2, but there were "},
 		{`expect: {elections: "> 99"}`, "expected elections > 99, but there w"},
 		{"expect: {by: 10ms, leader: elected}", "expected a leader by 10ms, but "},
 		{"timeline: [{at: 1500ms, remove: n3}], expect: {by: 1s, members: [n1, n2]}", "expected members"},
@@ -97,4 +101,87 @@ func TestWindowWithoutCommitsFailsInWorkers(t *testing.T) {
 		return verdict.Scenario(path, f.Scenario, seed, builtin.AsDefault(o), nil)
 	}
 	require.Equal(t, verdict.StallID, f.Run(1, o).ID)
+}
+
+func TestLargestMissComesFirstAndTrafficIsLeftOut(t *testing.T) {
+	f := parse(t, `expect: [{rpcs: "< 2"}, {bytes: "< 2"}, {elections: "> 4"}, {commits: "> 9999"}, {terms: "> 9"}]`)
+	q := assess.Request{Tests: []assess.Test{{File: f, Seeds: f.Scenario.Seeds.First(1)}}}
+	q.Sweep.Run = asOtherRaft()
+	runner := assess.NewRunner(q)
+	require.NoError(t, runner.Run(t.Context()))
+	require.False(t, runner.AnyFailed())
+	require.Regexp(t, `\A.*expected commits.*\n.*expected terms.*\n.*expected elections.*\z`,
+		strings.Join(runner.Gaps().Of(triage.MeasurementGap).Lines(), "\n"))
+}
+
+func TestUnchangedCopyIsBuiltIn(t *testing.T) {
+	originOf := func(text, settings string) (origin verdict.Shipped) {
+		path := filepath.Join(t.TempDir(), "copy.yaml")
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		elsewhere := func(_ string, _ []byte, _ uint64, o scenarios.Options) scenarios.Result {
+			origin = verdict.ShippedOf(&o)
+			return scenarios.Result{}
+		}
+		load(t, path+settings).Run(1, scenarios.Options{Elsewhere: elsewhere})
+		return origin
+	}
+	text := string(load(t, "regressions/joiner-on-a-slow-link").Source)
+	want := verdict.Shipped{BuiltIn: true, Regression: true}
+	require.Equal(t, want, originOf(text, ""))
+	require.Equal(t, want, originOf("\ufeff"+strings.ReplaceAll(strings.TrimSpace(text), "\n", "\r\n"), ""))
+	want.Overridden = true
+	require.Equal(t, want, originOf(text, "@network.loss=1%"))
+	require.Zero(t, originOf(text, "@expect={commits: 0}"))
+	require.Zero(t, originOf(strings.Replace(text, "name: ", "name: my-", 1), ""))
+}
+
+func TestShrinkIgnoresMeasurements(t *testing.T) {
+	o := shrink.Options{Run: scenarios.Options{Subject: asOtherRaft().Subject}, Runs: 30}
+	const slow = "leader-failure@clients.rate=1/s"
+	_, err := shrink.Shrink(load(t, slow), 1, o)
+	require.ErrorIs(t, err, shrink.ErrPasses)
+
+	f := load(t, slow)
+	o.Run.Script = func(r *scenarios.Run) {
+		r.At(time.Second, func() { r.World().Partition([][]raftdef.NodeID{{1}}) })
+	}
+	failed := f.Run(1, o.Run)
+	require.Contains(t, strings.Join(failed.NotJudged, "\n"), "expected commits")
+	minimal, err := shrink.Shrink(f, 1, o)
+	require.NoError(t, err)
+	require.Equal(t, failed.ID, minimal.Result.ID)
+
+	o.Run.Failure = "election-safety"
+	_, err = shrink.Shrink(f, 1, o)
+	require.ErrorContains(t, err, "election-safety")
+}
+
+func TestMissingPreVoteExcusesNoFinalState(t *testing.T) {
+	for _, feature := range []string{subject.PreVote, subject.CheckQuorum} {
+		o := scenarios.Options{Subject: &subject.Subject{Name: "other", Lacks: []string{feature}}}
+		for expect, want := range map[string]scenarios.Verdict{
+			"{elections: 0}":                scenarios.Inconclusive,
+			"{by: 1500ms, leader: elected}": scenarios.Inconclusive,
+			"{by: end, leader: elected}":    scenarios.Violation,
+			"{by: end, members: [n1, n2]}":  scenarios.Violation,
+		} {
+			f := parse(t, "cluster: {"+feature+": true}, timeline: [{at: 1s, crash: [n1, n2]}], expect: "+expect)
+			require.Equal(t, want, f.Run(1, o).Verdict, "%s without %s", expect, feature)
+		}
+	}
+}
+
+func TestBuiltInFileExcusesALostQuorumOnlyIfDisksLie(t *testing.T) {
+	o := scenarios.Options{Subject: asOtherRaft().Subject}
+	o.Script = func(r *scenarios.Run) {
+		for _, n := range r.Nodes() {
+			r.At(time.Second, func() { r.World().Crash(n.ID) })
+		}
+	}
+	for name, incomplete := range map[string]bool{"lying-disk": false, "regressions/learner-behind-slow-disks": true} {
+		f := load(t, name)
+		f.Scenario.Expect = nil
+		r := f.Run(1, o)
+		require.Equal(t, incomplete, strings.Contains(strings.Join(r.NotExercised, "\n"), "no quorum"), name)
+	}
 }
