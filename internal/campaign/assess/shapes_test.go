@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/obligation"
@@ -84,7 +85,7 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 	for reason, run := range map[string]scenarios.Result{
 		"no leader": {Obligations: obligation.Plan{{Key: obligation.Key{Kind: obligation.Rule}, Reason: "no leader"}}},
 		"full speed": {Obligations: obligation.Plan{
-			{Key: obligation.Key{Kind: obligation.Exemption, Name: verdict.SlowNode}},
+			{Key: obligation.Key{Kind: obligation.Exemption, Name: progress.SlowNode}},
 		}},
 		"not overtaken": {Rules: []rule.Evidence{{
 			Checkable: true, Required: []rule.Requirement{{What: "late", Reason: "not overtaken", NeedsShape: true}},

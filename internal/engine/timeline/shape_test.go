@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/engine/verdict"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/model/shape"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
@@ -102,7 +102,7 @@ func TestSlowNodeExcusesNoLastingStall(t *testing.T) {
 		}})
 		o.Start = func(w *sim.World) { world = w }
 		r := scenariotest.Play(t, text, o)
-		require.Contains(t, r.Exemptions, verdict.SlowNode)
+		require.Contains(t, r.Exemptions, progress.SlowNode)
 		require.Equal(t, lasting, r.Property == "progress", r.Line())
 	}
 }

@@ -2,11 +2,11 @@ package verdict
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -74,7 +74,7 @@ func (r *Run) awaitCluster(commands *template.Runner) bool {
 	// The watch counts the wire as evidence only from the first message on, and a single node sends none.
 	awaitsMessages := caps.Has(capability.WireElections) && r.scenario.Cluster.Nodes > 1
 	writes := caps.Has(capability.Writes) && r.scenario.Clients.Count > 0 && r.scenario.Clients.Mix.Get < 1_000_000
-	bound := r.startup() + progressRounds*r.progress.round(nil, r.scenario.Network.Latency.Max)
+	bound := r.startup() + progress.Rounds*r.progress.Round(nil, r.scenario.Network.Latency.Max)
 	_, ok := r.waitFor(bound, func() bool {
 		switch {
 		case !commands.Listening() || !r.play.Ready():
@@ -111,24 +111,6 @@ func (r *Run) awaitIdle(commands *template.Runner) bool {
 	return ok && !r.over()
 }
 
-// endFaults heals every member for good.
-func (r *Run) endFaults() bool {
-	p := &r.progress
-	r.freezeMeasurements()
-	p.nodes, p.in = nil, make([]bool, len(r.watch.Nodes())+1)
-	for _, n := range r.watch.Nodes() {
-		if r.watch.Members.Find(n.ID) != nil {
-			p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
-		}
-	}
-	r.watch.Note("workload: all faults end")
-	exemptions := slices.Clone(p.exemptions) // no check is weakened
-	p.heal()
-	p.exemptions = exemptions
-	r.play.FaultFreeLinks()
-	return r.playUntil(r.Now())
-}
-
 // quiesce lets the drivers end before the replicas are compared, because they would keep changing them.
 func (r *Run) quiesce() bool {
 	commands := r.play.Commands()
@@ -136,7 +118,7 @@ func (r *Run) quiesce() bool {
 		r.watch.Capabilities().Check(script.ReplicasAgree).Open() {
 		return true
 	}
-	return r.endFaults() && r.awaitIdle(commands) && r.progress.settle()
+	return r.progress.EndFaults() && r.awaitIdle(commands) && r.progress.Settle()
 }
 
 // finishCommands lets the drivers end, and runs the last command. It follows all other checks, because that command may
@@ -149,7 +131,7 @@ func (r *Run) finishCommands() bool {
 	if r.over() {
 		return false
 	}
-	if (!commands.Idle() || commands.HasLast()) && (!r.endFaults() || !r.awaitIdle(commands)) {
+	if (!commands.Idle() || commands.HasLast()) && (!r.progress.EndFaults() || !r.awaitIdle(commands)) {
 		return false
 	}
 	if commands.HasLast() && (!r.awaitCluster(commands) || !r.runAlone(commands, commands.StartLast)) {

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
@@ -142,7 +143,7 @@ func (c *continuation) continues(f *observe.Finding) bool {
 
 // passes reports whether the run continues after a failure, and records it unless it repeats or follows from another.
 func (c *continuation) passes(f *observe.Finding) bool {
-	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {
+	if progress.IsSnapshotLoop(f) {
 		c.looped[f.Fields.Node] = true
 	}
 	if earlier := c.invalidatedBy(f); earlier != "" {

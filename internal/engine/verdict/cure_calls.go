@@ -16,15 +16,15 @@ type goalCalls struct {
 }
 
 func (g *goalWatch) callTimeout() time.Duration {
-	return 2 * g.p.r.scenario.Cluster.ElectionTimeout.Max
+	return 2 * g.r.scenario.Cluster.ElectionTimeout.Max
 }
 
 // answersRead counts only a follower's answers, because a node that starts or knows no leader refuses any request.
 func (g *goalWatch) answersRead() bool {
-	r, c := g.p.r, &g.calls
+	r, c := g.r, &g.calls
 	clients, ok := r.play.Workload().(*workload.KeyValue)
 	switch {
-	case !ok || !g.leaderLasts() || g.leader() == g.Node || r.Now() < g.p.begun+r.startup() || !g.follows():
+	case !ok || !g.leaderLasts() || g.leader() == g.Node || r.Now() < g.begun+r.startup() || !g.follows():
 		c.read = nil
 	case c.read != nil && (c.read.OK || c.read.Refused):
 		return true
@@ -37,17 +37,17 @@ func (g *goalWatch) answersRead() bool {
 // follows reports whether the goal's node is in touch with the leader, which must exist.
 func (g *goalWatch) follows() bool {
 	p, leader := g.p, g.leader()
-	if p.onWire() {
-		s := p.wire(g.Node)
-		return s.Term == p.wire(leader).Term && s.AckedAt > p.r.Now()-g.callTimeout()
+	if p.OnWire() {
+		s := p.Wire(g.Node)
+		return s.Term == p.Wire(leader).Term && s.AckedAt > g.r.Now()-g.callTimeout()
 	}
-	return p.r.watch.Node(g.Node).Seen.Term == p.r.watch.Node(leader).Seen.Term
+	return g.r.watch.Node(g.Node).Seen.Term == g.r.watch.Node(leader).Seen.Term
 }
 
 // showsWrite makes one successful write, since a second might be the cure, and then keeps reading it.
 func (g *goalWatch) showsWrite() bool {
 	c, leader := &g.calls, g.leader()
-	clients, ok := g.p.r.play.Workload().(*workload.KeyValue)
+	clients, ok := g.r.play.Workload().(*workload.KeyValue)
 	switch {
 	case !ok || leader == raftdef.None:
 	case c.write == nil || c.write.Done && !c.write.OK:

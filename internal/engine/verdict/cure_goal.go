@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
@@ -54,7 +55,9 @@ const (
 // goalWatch compares a cluster with its state at the start of an experiment.
 type goalWatch struct {
 	Goal
-	p *progress
+	r     *Run
+	p     *progress.Quorum
+	begun time.Duration
 	// The following fields hold the longest log of a leader, the commit index, the index of the members, and the
 	// position of the lagging node, at the start.
 	last, commit, members, had raftdef.Index
@@ -74,22 +77,22 @@ type goalWatch struct {
 	calls  goalCalls
 }
 
-func newGoalWatch(p *progress, goal Goal) *goalWatch {
-	r, w := p.r, p.r.watch
-	p.begun = r.Now()
-	g := &goalWatch{Goal: goal, p: p, last: w.Commit, commit: w.Commit, members: w.Members.Index, busyAt: p.begun}
+func newGoalWatch(r *Run, p *progress.Quorum, goal Goal) *goalWatch {
+	w := r.watch
+	g := &goalWatch{Goal: goal, r: r, p: p, last: w.Commit, commit: w.Commit, members: w.Members.Index}
+	g.begun, g.busyAt = r.Now(), r.Now()
 	g.delivered = r.play.World.Counters().Delivered
 	if leader := w.Leader(); leader != raftdef.None {
-		g.last = max(g.last, p.lastIndex(leader))
+		g.last = max(g.last, p.LastIndex(leader))
 	}
 	switch {
-	case goal.Kind == Serve && len(p.nodes) > 0:
-		g.probe = r.play.Workload().Probe(p.nodes)
-		workload.AllowLatency(g.probe, p.latency(p.nodes))
+	case goal.Kind == Serve && len(p.Nodes) > 0:
+		g.probe = r.play.Workload().Probe(p.Nodes)
+		workload.AllowLatency(g.probe, p.Latency(p.Nodes))
 		workload.ConfirmOutage(g.probe)
 	case goal.Kind == CatchUp && goal.Digest == 0:
 		g.had = w.Node(g.Node).Seen.Applied
-		if p.onWire() {
+		if p.OnWire() {
 			g.had = w.Status(w.Node(g.Node)).LastIndex
 		}
 		observe.ListenToWire(w, g.noteReply)
@@ -115,19 +118,19 @@ func (g *goalWatch) noteReply(m *wire.Message, delivered bool) {
 
 // countMessages is called once per heartbeat interval.
 func (g *goalWatch) countMessages() {
-	calm := g.delivered + calmMessages*uint64(len(g.p.nodes))
-	g.delivered = g.p.r.play.World.Counters().Delivered
+	calm := g.delivered + calmMessages*uint64(len(g.p.Nodes))
+	g.delivered = g.r.play.World.Counters().Delivered
 	if g.delivered <= calm {
 		return
 	}
 	g.excess += g.delivered - calm
 	if g.Kind == Calm {
-		g.busyAt = g.p.r.Now()
+		g.busyAt = g.r.Now()
 	}
 }
 
 func (g *goalWatch) reached() bool {
-	r, w := g.p.r, g.p.r.watch
+	r, w := g.r, g.r.watch
 	switch g.Kind {
 	case CatchUp:
 		if g.Digest > 0 {
@@ -150,24 +153,24 @@ func (g *goalWatch) reached() bool {
 }
 
 func (g *goalWatch) leaderLasts() bool {
-	r, w := g.p.r, g.p.r.watch
+	r, w := g.r, g.r.watch
 	leader, since := g.leader(), r.Now()-lastingTimeouts*r.scenario.Cluster.ElectionTimeout.Max
 	return leader != raftdef.None && since >= g.busyAt && (w.Hidden() || w.LedSince(leader, since))
 }
 
 // leader returns the leader of a connected majority. If only messages show roles, it must still be sending.
 func (g *goalWatch) leader() raftdef.NodeID {
-	r := g.p.r
+	r := g.r
 	id := r.play.ReachableLeader()
-	recent := max(g.p.begun, r.Now()-r.scenario.Cluster.ElectionTimeout.Max)
-	if id != raftdef.None && g.p.onWire() && g.p.wire(id).LedAt <= recent {
+	recent := max(g.begun, r.Now()-r.scenario.Cluster.ElectionTimeout.Max)
+	if id != raftdef.None && g.p.OnWire() && g.p.Wire(id).LedAt <= recent {
 		return raftdef.None
 	}
 	return id
 }
 
 func (g *goalWatch) askForDigest() {
-	r := g.p.r
+	r := g.r
 	server, runs := r.play.World.Process(g.Node).(operator.Server)
 	if !runs || r.Now()-g.askedAt < r.scenario.Cluster.ElectionTimeout.Max {
 		return
@@ -181,16 +184,16 @@ func (g *goalWatch) askForDigest() {
 }
 
 func (g *goalWatch) caughtUp() bool {
-	p, w, id := g.p, g.p.r.watch, g.leader()
+	p, w, id := g.p, g.r.watch, g.leader()
 	if id == raftdef.None || !w.Node(g.Node).Up {
 		return false
 	}
-	target := max(min(g.last, p.lastIndex(id)), g.commit) // a new leader may lack uncommitted entries
-	if p.onWire() {
-		s := p.wire(g.Node)
+	target := max(min(g.last, p.LastIndex(id)), g.commit) // a new leader may lack uncommitted entries
+	if p.OnWire() {
+		s := p.Wire(g.Node)
 		has := g.acknowledged >= target || s.AckedAt > s.RejectedAt && (s.AckUnknown || !s.IndexesKnown)
-		has = has || s.Acked >= target && s.RejectedAt <= p.begun // an idle leader may send no append
-		return id == g.Node || g.accepted && has && s.Term == p.wire(id).Term
+		has = has || s.Acked >= target && s.RejectedAt <= g.begun // an idle leader may send no append
+		return id == g.Node || g.accepted && has && s.Term == p.Wire(id).Term
 	}
 	n, leader := w.Node(g.Node), w.Node(id)
 	_, named := n.View.Leader()
@@ -200,5 +203,5 @@ func (g *goalWatch) caughtUp() bool {
 }
 
 func (g *goalWatch) advanced() bool {
-	return g.Kind == CatchUp && g.Digest == 0 && max(g.acknowledged, g.p.r.watch.Node(g.Node).Seen.Applied) > g.had
+	return g.Kind == CatchUp && g.Digest == 0 && max(g.acknowledged, g.r.watch.Node(g.Node).Seen.Applied) > g.had
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
@@ -21,7 +22,7 @@ const (
 	// not shrink with its election timeout: etcd serves no client until it repeats a lost proposal, after over 5 s.
 	firstDigestTime = 10 * time.Second
 	// exemptNotCompared: a replica was left out of the comparison, because it lagged and was not required to catch up.
-	exemptNotCompared exemption = "replica-not-compared"
+	exemptNotCompared progress.Exemption = "replica-not-compared"
 )
 
 // digestCheck verifies `replicas: identical` on servers, by asking each running member for its digest repeatedly:
@@ -63,13 +64,13 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 	}
 	r.freezeMeasurements()
 	p, w := &r.progress, r.play.World
-	p.selectRunning()
+	p.SelectRunning()
 	most := r.watch.Capabilities().MaxVoters // the other members may hold no data
-	healthy := !p.hopeless && p.obstacle() == "" && (most == 0 || len(r.watch.Members.Configuration.Voters) <= most)
-	c := digestCheck{r: r, round: p.round(p.nodes, p.latency(p.nodes))}
+	healthy := !p.Hopeless && p.Obstacle() == "" && (most == 0 || len(r.watch.Members.Configuration.Voters) <= most)
+	c := digestCheck{r: r, round: p.Round(p.Nodes, p.Latency(p.Nodes))}
 	for _, n := range r.watch.Running() {
-		if p.stillLoops(n.ID) {
-			p.exempt(exemptNotCompared)
+		if p.StillLoops(n.ID) {
+			p.Exempt(exemptNotCompared)
 		} else if server, ok := w.Process(n.ID).(operator.Server); ok {
 			// A learner may refuse the requests of the digest, and an unconfirmed removal may have taken effect.
 			own := n.Configuration()
@@ -77,18 +78,18 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 			c.replicas = append(c.replicas, &digested{id: n.ID, server: server, required: required})
 		}
 	}
-	start := max(r.Now(), w.HeldUp(p.nodes)) + r.startup()
-	bound, search := progressRounds*c.round, p.newSlowBacklog()
+	start := max(r.Now(), w.HeldUp(p.Nodes)) + r.startup()
+	bound, search := progress.Rounds*c.round, p.NewSlowBacklog()
 	limit, lateStart := bound, time.Duration(0)
-	for pause := p.interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
+	for pause := p.Interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
 		waited := r.Now() - start
-		r.steady.look(p, start)
+		p.NoteChanges(start)
 		// As in the check of progress, a slow repair of a log is no stall.
-		if p.onWire() && search.searchNarrowed() {
-			limit = min(max(limit, waited+slowBacklogRounds*c.round), (1+maxExtensions)*bound)
+		if p.OnWire() && search.SearchNarrowed() {
+			limit = min(max(limit, waited+progress.SlowBacklogRounds*c.round), (1+progress.MaxExtensions)*bound)
 		}
 		if bound < waited && waited <= limit {
-			p.exempt(exemptBacklog)
+			p.Exempt(progress.Backlog)
 		}
 		if waited <= firstDigestTime && c.awaitsFirstDigest() { // it may add an entry, which the others then have to show
 			lateStart = waited + 2*confirmRounds*c.round
@@ -189,12 +190,12 @@ func (c *digestCheck) differ(kind *failure.Kind, a, b *digested) {
 
 // conclude ends a comparison in which not all replicas have agreed.
 func (c *digestCheck) conclude() {
-	r, required, long := c.r, c.required(), progressRounds/2*c.round
+	r, required, long := c.r, c.required(), progress.Rounds/2*c.round
 	if agree(required) {
 		if a, _ := findPair(c.replicas, func(a, b *digested) bool { return agree([]*digested{a, b}) }); a == nil {
 			r.lacksEvidence(script.ReplicasAgree, "no two replicas reached the same index, because of a fault")
 		}
-		r.progress.exempt(exemptNotCompared)
+		r.progress.Exempt(exemptNotCompared)
 		r.showReplicas()
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -11,7 +12,7 @@ import (
 )
 
 // exemptRecentLeader names the passes of `leader: elected` at a moment that shows no leader.
-const exemptRecentLeader exemption = "recent-leader"
+const exemptRecentLeader progress.Exemption = "recent-leader"
 
 // leaderElected checks that a majority follows a leader. A time means that moment. The end is raftsim's choice, and may
 // fall into an election on a lossy network, so there a leader counts that was lost within one election timeout.
@@ -29,13 +30,13 @@ func (x *expectations) leaderElected(by script.Deadline) {
 	}
 	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
 		if by.End && r.play.ReachableLeader() == raftdef.None {
-			r.progress.exempt(exemptRecentLeader)
+			r.progress.Exempt(exemptRecentLeader)
 		}
 		x.met()
 		return
 	}
 	if by.End && ever && !cutOff && r.Now()-until <= lately {
-		r.progress.exempt(exemptRecentLeader)
+		r.progress.Exempt(exemptRecentLeader)
 		x.met()
 		return
 	}
@@ -66,7 +67,7 @@ func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bo
 func (x *expectations) staysCutOff() bool {
 	r := x.r
 	return r.watch.Led() && r.play.ReachableLeader() == raftdef.None &&
-		(!r.play.QuorumConnected() || x.liveness == nil && !r.progress.awaitLeader())
+		(!r.play.QuorumConnected() || x.liveness == nil && !r.progress.AwaitLeader())
 }
 
 // leaderServes judges by the clients alone whether there is a leader. A client may have asked a node that is down and waited for it first.
@@ -82,7 +83,7 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	case waiting && since < r.Now()-min(r.scenario.Clients.Timeout, r.scenario.Cluster.ElectionTimeout.Min):
 		// However patient the clients are, an answer older than an election timeout does not show a current leader.
-		r.progress.exempt(exemptRecentLeader)
+		r.progress.Exempt(exemptRecentLeader)
 		x.met()
 	default:
 		x.met()

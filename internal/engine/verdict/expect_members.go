@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
@@ -36,13 +37,13 @@ func (x *expectations) members(want script.Members) {
 	default:
 		x.met()
 		if !r.watch.Capabilities().Has(capability.Logs) && r.changedMembers() {
-			r.progress.exempt(exemptMembersAnswered)
+			r.progress.Exempt(exemptMembersAnswered)
 		}
 	}
 }
 
 // exemptMembersAnswered marks a check of `members` for which no node has shown its configuration.
-const exemptMembersAnswered exemption = "members-as-answered"
+const exemptMembersAnswered progress.Exemption = "members-as-answered"
 
 // changedMembers reports whether the timeline has asked for a join or a removal.
 func (r *Run) changedMembers() bool { return r.play.TookEffect("join") || r.play.TookEffect("remove") }

@@ -1,7 +1,7 @@
 package verdict
 
 // Hopeless has a run believe that no quorum has its data.
-func Hopeless(r *Run) { r.progress.hopeless = true }
+func Hopeless(r *Run) { r.progress.Hopeless = true }
 
 // Sabotages returns ways to break the checks of a run in progress, by name. pick chooses one of n items.
 func Sabotages(pick func(n int) int) map[string]func(*Run) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
@@ -67,7 +68,7 @@ func (r *Run) readWrittenKeys() bool {
 	// An earlier read says nothing about a later fault, so every key is still due.
 	if len(unread) > 0 && !r.over() && r.continuation.suspension.cause() == "" {
 		r.healForReads()
-		unread = r.readAll(unread, progressRounds)
+		unread = r.readAll(unread, progress.Rounds)
 	}
 	switch o := r.effect(noeffect.History, FinalReads); {
 	case len(unread) > 0:
@@ -91,7 +92,7 @@ func (r *Run) healForReads() {
 		return
 	}
 	r.watch.Note("some keys could not be read, so the faults of all voters end")
-	(&progress{r: r}).healVoters()
+	r.progress.NewCheck().HealVoters()
 }
 
 // readAll repeats some reads until they are answered, and returns the rest once the cluster has been silent for some
@@ -100,15 +101,14 @@ func (r *Run) readAll(reads []workload.FinalRead, patience time.Duration) (unrea
 	if !r.play.QuorumConnected() {
 		return reads
 	}
-	p := &progress{r: r}
-	p.selectRunning()
-	if len(p.nodes) == 0 {
+	p := r.progress.RunningNodes()
+	if len(p.Nodes) == 0 {
 		return reads
 	}
-	round := max(p.round(p.nodes, p.latency(p.nodes)), r.scenario.Clients.Timeout)
+	round := max(p.Round(p.Nodes, p.Latency(p.Nodes)), r.scenario.Clients.Timeout)
 	batch, answeredAt := finalReaders, r.Now()+r.startup()
 	for failures := 0; len(reads) > 0 && !r.over(); {
-		rounds := time.Duration(progressRounds)
+		rounds := time.Duration(progress.Rounds)
 		if r.readsOfWrites() > 0 {
 			rounds = patience
 		}
@@ -118,7 +118,7 @@ func (r *Run) readAll(reads []workload.FinalRead, patience time.Duration) (unrea
 		// Another node may forward a read if the clients cannot reach the leader, or if it is not known.
 		node := r.play.ReachableLeader()
 		if node == raftdef.None || r.watch.Hidden() && failures > 0 || r.cutsClients(node) {
-			node = p.nodes[failures%len(p.nodes)]
+			node = p.Nodes[failures%len(p.Nodes)]
 		}
 		size := min(batch, len(reads))
 		failed := r.readBatch(reads[:size], node, round)
@@ -129,7 +129,7 @@ func (r *Run) readAll(reads []workload.FinalRead, patience time.Duration) (unrea
 		}
 		batch = 1 // concurrent readers may be what a small store refuses
 		failures++
-		r.playUntil(r.Now() + p.interval())
+		r.playUntil(r.Now() + p.Interval())
 	}
 	return reads
 }
@@ -143,7 +143,7 @@ func (r *Run) readBatch(
 		calls[i] = read(node, timeout)
 	}
 	inFlight := func(c *workload.Call) bool { return !c.Done }
-	step := max(r.progress.interval()/4, time.Millisecond)
+	step := max(r.progress.Interval()/4, time.Millisecond)
 	for end := r.Now() + timeout; r.Now() <= end && slices.ContainsFunc(calls, inFlight); {
 		if !r.playUntil(r.Now() + step) {
 			break

@@ -2,9 +2,9 @@ package verdict
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
+	"raftsim/internal/engine/progress"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
@@ -44,16 +44,7 @@ func (r *Run) splitVoteWarnings() []string {
 }
 
 // Excused returns the exemption under which the cluster did not have to make progress at the end, or "".
-func (r *Result) Excused() string { return excusedBy(r.Exemptions) }
-
-func excusedBy(exemptions []string) string {
-	for _, e := range []exemption{exemptNoQuorum, exemptDataLost, exemptFault, exemptTimeouts} {
-		if slices.Contains(exemptions, string(e)) {
-			return string(e)
-		}
-	}
-	return ""
-}
+func (r *Result) Excused() string { return progress.ExcusedBy(r.Exemptions) }
 
 // services returns the names of each node's services, or nil if the subject has none.
 func (r *Run) services() (names []string) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 )
@@ -21,8 +22,8 @@ func (r *Run) awaitFormation() bool {
 	}
 	r.watch.Note("waiting for the cluster to form")
 	cluster := r.opts.Subject.Capabilities().Cluster
-	round := r.progress.round(nil, r.scenario.Network.Latency.Max)
-	limit := cluster.FormedBy(r.scenario.Cluster.Nodes) + progressRounds*round
+	round := r.progress.Round(nil, r.scenario.Network.Latency.Max)
+	limit := cluster.FormedBy(r.scenario.Cluster.Nodes) + progress.Rounds*round
 	if _, ok := r.waitFor(limit, formed); !ok {
 		return false
 	}

@@ -15,13 +15,6 @@ func TraitKey(name string) obligation.Key {
 	return obligation.Key{Kind: obligation.Effect, Name: shapeEffect, Detail: ": " + name}
 }
 
-// exemptSlowNode marks a run that has missed a deadline while its odd node was slow. Deadlines allow for one request at
-// that node, but not for a queue of them, so this shows no bug.
-const exemptSlowNode exemption = "slow-node"
-
-// SlowNode is the name of that exemption in results.
-const SlowNode = string(exemptSlowNode)
-
 func (r *Run) traitEffect(row shape.Row) *obligation.Obligation {
 	key := TraitKey(row.Name)
 	return r.effect(key.Name, key.Detail)
@@ -59,13 +52,4 @@ func (r *Run) noteShape(f *Failure) {
 	if odd.Traits != 0 {
 		f.Detail += "; in this run, " + odd.String()
 	}
-}
-
-// hurryOddNode gives a slow node its full speed after a missed deadline, and reports whether there was such a node.
-func (r *Run) hurryOddNode() bool {
-	ended := r.play.EndTraits(shape.Slow)
-	if ended {
-		r.progress.exempt(exemptSlowNode)
-	}
-	return ended
 }

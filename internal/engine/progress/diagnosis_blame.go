@@ -1,4 +1,4 @@
-package verdict
+package progress
 
 import (
 	"slices"
@@ -12,12 +12,12 @@ import (
 // healthy follower may be between two heartbeats or two leaders. A follower whose exchange with the leader has kept
 // repeating during the wait is stuck for certain. If a library's bug explains that follower, the stall stays as it is,
 // or else accepting that bug would hide the other node's.
-func (p *progress) blame(s stall) stall {
+func (p *Check) blame(s stall) stall {
 	moved := p.repeatingStall(s).formerly(s.kind)
 	if moved.fields.Node == s.fields.Node {
 		return moved
 	}
-	if _, evidence := p.r.watch.LibraryBug(moved.asFinding()); evidence != "" {
+	if _, evidence := p.Watch.LibraryBug(moved.asFinding()); evidence != "" {
 		return s
 	}
 	return moved
@@ -39,9 +39,9 @@ func (s stall) asFinding() *observe.Finding {
 
 // foremost chooses among the stalls of several followers. One with a library's label may be accepted, so it yields to
 // that of a node which has not caught up during the whole wait. Any other node may only be between two leaders.
-func (p *progress) foremost(stalls []stall) stall {
+func (p *Check) foremost(stalls []stall) stall {
 	labelled := func(s stall) bool {
-		bug, _ := p.r.watch.LibraryBug(s.asFinding())
+		bug, _ := p.Watch.LibraryBug(s.asFinding())
 		return bug != ""
 	}
 	known := slices.IndexFunc(stalls, labelled)
@@ -57,25 +57,25 @@ func (p *progress) foremost(stalls []stall) stall {
 }
 
 // repeatingStall returns the stall of a follower whose exchange repeats, or else s.
-func (p *progress) repeatingStall(s stall) stall {
+func (p *Check) repeatingStall(s stall) stall {
 	if s.kind != stuckNotFollowing && s.kind != stuckBehind || s.lacksLeader() || p.repeats(s.fields.Node) {
 		return s
 	}
-	leader := p.r.watch.Node(s.fields.Peer)
+	leader := p.Watch.Node(s.fields.Peer)
 	for _, n := range p.followers(leader) {
 		if n == leader || !p.repeats(n.ID) {
 			continue
 		}
 		f := s.fields
 		f.Node, f.Last, f.Commit, f.Applied = n.ID, n.Seen.LastIndex, n.Seen.Commit, n.Seen.Applied
-		if !p.onWire() {
+		if !p.OnWire() {
 			return stall{whyBehind(n, leader), lacksEntries, f}
 		}
-		f.Last = p.wire(n.ID).Acked
+		f.Last = p.Wire(n.ID).Acked
 		if loop := p.snapshotStall(f); loop.kind != nil {
 			return loop
 		}
-		if e := observe.Repeating(p.r.watch, n.ID); e.Rejections > 0 {
+		if e := observe.Repeating(p.Watch, n.ID); e.Rejections > 0 {
 			f.Peer, f.Term = e.Leader, e.Last.Term
 			return stall{stuckRejecting, rejectsAppends, f}
 		}
@@ -83,7 +83,7 @@ func (p *progress) repeatingStall(s stall) stall {
 	return s
 }
 
-func (p *progress) repeats(id raftdef.NodeID) bool {
-	e := observe.Repeating(p.r.watch, id)
+func (p *Check) repeats(id raftdef.NodeID) bool {
+	e := observe.Repeating(p.Watch, id)
 	return e != nil && e.RepeatsAfter(p.begun)
 }

@@ -1,4 +1,4 @@
-package verdict
+package progress
 
 import (
 	"slices"
@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/capability"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
@@ -20,11 +19,11 @@ import (
 
 // lacksOwnEntry reports whether a leader has no entry of its term, and need not have one. The built-in Raft guarantees
 // a no-op.
-func (r *Run) lacksOwnEntry(leader *observe.Node) bool {
+func (env *Env) lacksOwnEntry(leader *observe.Node) bool {
 	if leader.Seen.LastTerm >= leader.Seen.Term || leader.Shows() != subject.ShowsAll {
 		return false
 	}
-	return r.opts.Boot != nil || !r.opts.Subject.Capabilities().Has(capability.Internals)
+	return !env.AppendsNoOp
 }
 
 // idleLag is [fullLag] for a leader without an entry of its term. The node may have further entries, and a higher
@@ -53,23 +52,16 @@ func hasLogOf(n, leader *observe.Node) bool {
 }
 
 // needsWrite reports whether the nodes have done all that is possible without a write, and something is left.
-func (p *progress) needsWrite() bool {
-	leader, w := p.leader(), p.r.play.World
-	if leader == nil || !p.r.lacksOwnEntry(leader) {
+func (q *Quorum) needsWrite() bool {
+	leader, w := q.leader(), q.Play.World
+	if leader == nil || !q.lacksOwnEntry(leader) {
 		return false
 	}
 	unreachable := func(n *observe.Node) bool {
 		return !n.Up || n != leader && (w.Impeded(leader.ID, n.ID) || w.Impeded(n.ID, leader.ID))
 	}
-	return !slices.ContainsFunc(p.followers(leader), unreachable) &&
-		p.laggard(leader, idleLag).kind == nil && p.stallUnder(leader).kind != nil
-}
-
-// runningNodes returns a separate check of the running members, which leaves the scenario's own check unchanged.
-func (r *Run) runningNodes() *progress {
-	p := &progress{r: r}
-	p.selectRunning()
-	return p
+	return !slices.ContainsFunc(q.followers(leader), unreachable) &&
+		q.laggard(leader, idleLag).kind == nil && q.stallUnder(leader).kind != nil
 }
 
 // idleWrite is the state of the write in one wait.
@@ -82,22 +74,21 @@ type idleWrite struct {
 
 // offer sends the write if the nodes of p need it. The first attempt leaves a round for a late no-op. Another follows
 // each round until the leader has an entry of its term, because a request may be lost.
-func (w *idleWrite) offer(p *progress) {
-	r := p.r
-	if r.Now() < w.due || !p.needsWrite() {
+func (w *idleWrite) offer(p *Quorum) {
+	if p.now() < w.due || !p.needsWrite() {
 		return
 	}
 	first := w.due == 0
-	w.due = r.Now() + p.round(p.nodes, p.latency(p.nodes))
+	w.due = p.now() + p.Round(p.Nodes, p.Latency(p.Nodes))
 	if first {
 		return
 	}
 	leader := p.leader()
-	cut := r.play.World.Impeded(raftdef.None, leader.ID) || lossy(r.play.Link(raftdef.None, raftdef.None))
-	w.impossible = cut || !workload.WriteOnce(r.play.Workload(), leader.ID)
+	cut := p.Play.World.Impeded(raftdef.None, leader.ID) || lossy(p.Play.Link(raftdef.None, raftdef.None))
+	w.impossible = cut || !workload.WriteOnce(p.Play.Workload(), leader.ID)
 	if w.impossible {
-		r.progress.exempt(exemptNoClient)
+		p.reported.Exempt(exemptNoClient)
 		return
 	}
-	r.watch.Note("%v has no entry of term %d, so a new client sends it a write", leader.ID, leader.Seen.Term)
+	p.Watch.Note("%v has no entry of term %d, so a new client sends it a write", leader.ID, leader.Seen.Term)
 }

@@ -1,4 +1,4 @@
-package verdict
+package progress
 
 import (
 	"slices"
@@ -37,64 +37,61 @@ type stormState struct {
 	answered               uint64
 }
 
-// noteStorm receives a series of packets that has just ended.
-func (r *Run) noteStorm(f failure.Fields) {
-	if r.continuation.suspension.cause() != "" { // no further stall would be reported
-		r.play.World.Stop()
-		return
-	}
-	p := &progress{r: r, begun: r.Now() - f.Duration}
-	p.selectRunning()
+// NoteStorm receives a series of packets that has just ended.
+func (env *Env) NoteStorm(f failure.Fields) {
+	p := env.NewCheck()
+	p.begun = env.now() - f.Duration
+	p.SelectRunning()
 	link := fault.Link{From: f.Peer, To: f.Node}
-	k := slices.IndexFunc(r.storms, func(s storm) bool { return s.link == link })
+	k := slices.IndexFunc(env.storms, func(s storm) bool { return s.link == link })
 	if k < 0 {
-		k, r.storms = len(r.storms), append(r.storms, storm{})
+		k, env.storms = len(env.storms), append(env.storms, storm{})
 	}
-	s, counts := &r.storms[k], r.play.Workload().Counts()
+	s, counts := &env.storms[k], env.Play.Workload().Counts()
 	stalled, state, needed := p.stormStall(link)
-	if s.link != link || s.state != state || p.obstacle() != "" || r.play.World.Faults().ChangedSince(s.since) {
-		*s = storm{link: link, state: state, since: r.Now(), started: counts.Started}
+	if s.link != link || s.state != state || p.Obstacle() != "" || env.Play.World.Faults().ChangedSince(s.since) {
+		*s = storm{link: link, state: state, since: env.now(), started: counts.Started}
 		return
 	}
 	s.series, s.packets = s.series+1, s.packets+f.Count
-	if stalled.kind == nil && counts.Started > s.started && p.clientObstacle() == "" {
+	if stalled.kind == nil && counts.Started > s.started && p.ClientObstacle() == "" {
 		stalled = stall{kind: stuckLivelock, symptom: "no request has been answered"}
 	}
 	if stalled.kind == nil || s.series < needed {
 		return
 	}
-	f.Count, f.Duration = s.packets, (r.Now() - s.since).Round(time.Millisecond)
-	p.begun, p.within = s.since, r.Now()-s.since
+	f.Count, f.Duration = s.packets, (env.now() - s.since).Round(time.Millisecond)
+	p.begun, p.within = s.since, env.now()-s.since
 	p.livelock = f.Expand("{peer} has sent {node} {count} packets within {duration}, in a tight loop: ")
-	r.steady.loop, r.steady.looked = s.since, r.Now()
+	env.steady.loop, env.steady.looked = s.since, env.now()
 	p.fail(stalled)
-	r.play.World.Stop()
+	env.Play.World.Stop()
 }
 
 // stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the
 // same. One is enough if a library's follower keeps rejecting appends, and its leader does not back up.
-func (p *progress) stormStall(link fault.Link) (stall, stormState, int) {
-	if len(p.nodes) == 0 {
+func (p *Check) stormStall(link fault.Link) (stall, stormState, int) {
+	if len(p.Nodes) == 0 {
 		return stall{}, stormState{}, blindStorms
 	}
 	s := p.blame(p.stall())
 	leader, follower := s.fields.Peer, s.fields.Node
 	between := link == fault.Link{From: leader, To: follower} || link == fault.Link{From: follower, To: leader}
-	if w := p.wire(follower); between && p.r.watch.OnLibrary() && w.IndexesKnown && w.RejectedAt > p.begun {
-		return s, stormState{last: p.lastIndex(follower), rejected: w.LowestRejected}, 1
+	if w := p.Wire(follower); between && p.Watch.OnLibrary() && w.IndexesKnown && w.RejectedAt > p.begun {
+		return s, stormState{last: p.LastIndex(follower), rejected: w.LowestRejected}, 1
 	}
 	return s, stormState{
-		last: p.shortestLog(), rejected: p.wire(s.fields.Node).LowestRejected, commit: p.r.watch.Commit,
-		answered: p.r.play.Workload().Counts().Answered,
+		last: p.shortestLog(), rejected: p.Wire(s.fields.Node).LowestRejected, commit: p.Watch.Commit,
+		answered: p.Play.Workload().Counts().Answered,
 	}, blindStorms
 }
 
-// impaired implements [observe.Config].Impaired. A program may refuse after a disk error, and until its state machine
+// Impaired implements [observe.Config].Impaired. A program may refuse after a disk error, and until its state machine
 // or one of its timers has installed a snapshot.
-func (r *Run) impaired(id raftdef.NodeID) bool {
-	w := r.play.World
+func (env *Env) Impaired(id raftdef.NodeID) bool {
+	w := env.Play.World
 	paced, _ := w.Process(id).(interface{ AppliesSlowly() bool })
-	slow := paced != nil && paced.AppliesSlowly() || r.play.Drift(id) < -maxDrift
-	return w.DiskFaults(id) > 0 || w.Damaged(id) || r.watch.Members.Find(id) == nil ||
-		slow && r.watch.Node(id).SnapshotsDelivered > 0
+	slow := paced != nil && paced.AppliesSlowly() || env.Play.Drift(id) < -maxDrift
+	return w.DiskFaults(id) > 0 || w.Damaged(id) || env.Watch.Members.Find(id) == nil ||
+		slow && env.Watch.Node(id).SnapshotsDelivered > 0
 }

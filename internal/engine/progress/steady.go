@@ -1,4 +1,4 @@
-package verdict
+package progress
 
 import (
 	"time"
@@ -32,10 +32,10 @@ func (c *lastChange) note(now time.Duration, a, b uint64) {
 	}
 }
 
-// look is called in each step of a wait. Most waits end within an election timeout, and cost nothing here.
-func (s *steadiness) look(p *progress, begun time.Duration) {
-	w, now := p.r.watch, p.r.Now()
-	if now-begun < p.r.scenario.Cluster.ElectionTimeout.Max {
+// NoteChanges is called in each step of a wait. Most waits end within an election timeout, and cost nothing here.
+func (env *Env) NoteChanges(begun time.Duration) {
+	s, w, now := &env.steady, env.Watch, env.now()
+	if now-begun < env.Scenario.Cluster.ElectionTimeout.Max {
 		return
 	}
 	if len(s.nodes) != len(w.Nodes()) {
@@ -45,15 +45,16 @@ func (s *steadiness) look(p *progress, begun time.Duration) {
 	s.leader.note(now, uint64(w.Leader()), w.Elections)
 	s.commit.note(now, uint64(w.Commit), 0)
 	for i, n := range w.Nodes() {
-		s.nodes[i].note(now, uint64(p.lastIndex(n.ID)), uint64(n.Seen.Applied))
+		s.nodes[i].note(now, uint64(env.LastIndex(n.ID)), uint64(n.Seen.Applied))
 	}
 }
 
-// repeatsFrom returns [Result].RepeatsFrom. A stall without a leader has none, because its elections all differ.
-func (r *Run) repeatsFrom(res *Result) time.Duration {
-	s, f, timeout := &r.steady, &res.Fields, r.scenario.Cluster.ElectionTimeout.Max
+// RepeatsFrom returns the time from which a stall only repeats itself, or 0. A stall without a leader has none,
+// because its elections all differ.
+func (env *Env) RepeatsFrom(f *failure.Fields, failedAt time.Duration) time.Duration {
+	s, timeout := &env.steady, env.Scenario.Cluster.ElectionTimeout.Max
 	switch {
-	case f.Leader == raftdef.None || !checksProgress(res.Property) || res.At != s.looked:
+	case f.Leader == raftdef.None || failedAt != s.looked:
 		return 0
 	case s.loop > 0 || s.nodes == nil:
 		return s.loop

@@ -1,4 +1,4 @@
-package verdict
+package progress
 
 import (
 	"cmp"
@@ -13,34 +13,55 @@ import (
 	"raftsim/sim"
 )
 
-// selectRunning applies the rule to the running members. A removed node counts for the quorum of those members that
+// Quorum is the set of nodes of which progress is required.
+type Quorum struct {
+	*Env
+	// Nodes are the members that must make progress, in order. in marks, by ID, the nodes that count for their quorum.
+	Nodes []raftdef.NodeID
+	in    []bool
+	// outsiders are the running nodes that a lasting fault keeps out of the quorum.
+	outsiders []raftdef.NodeID
+	// hindrance is the exemption for a stall of the nodes' elections, or "" if nothing hinders them.
+	hindrance Exemption
+	// healed reports whether the check has healed the nodes.
+	healed bool
+}
+
+// RunningNodes returns the running members, whether or not they meet the premise.
+func (env *Env) RunningNodes() *Quorum {
+	q := &Quorum{Env: env}
+	q.SelectRunning()
+	return q
+}
+
+// SelectRunning applies the rule to the running members. A removed node counts for the quorum of those members that
 // still take it for a voter.
-func (p *progress) selectRunning() {
-	w := p.r.watch
-	p.nodes, p.in = nil, make([]bool, len(w.Nodes())+1)
-	p.outsiders, p.hindrance = nil, ""
+func (q *Quorum) SelectRunning() {
+	w := q.Watch
+	q.Nodes, q.in = nil, make([]bool, len(w.Nodes())+1)
+	q.outsiders, q.hindrance = nil, ""
 	for _, n := range w.Running() {
-		if p.r.play.World.Damaged(n.ID) {
+		if q.Play.World.Damaged(n.ID) {
 			continue // it may refuse to serve, or exit at any time
 		}
-		p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
+		q.Nodes, q.in[n.ID] = append(q.Nodes, n.ID), true
 		if c := n.Configuration(); c != nil {
 			for _, v := range slices.Concat(c.Voters, c.Outgoing) {
-				p.in[v.ID] = p.in[v.ID] || w.Runs(v) && !p.r.play.World.Damaged(v.ID)
+				q.in[v.ID] = q.in[v.ID] || w.Runs(v) && !q.Play.World.Damaged(v.ID)
 			}
 		}
 	}
 	for _, n := range w.Nodes() { // a node that may have been added may also lead
-		if p.in[n.ID] && p.r.play.InDoubt(n.ID) && !slices.Contains(p.nodes, n.ID) {
-			p.nodes = append(p.nodes, n.ID)
+		if q.in[n.ID] && q.Play.InDoubt(n.ID) && !slices.Contains(q.Nodes, n.ID) {
+			q.Nodes = append(q.Nodes, n.ID)
 		}
 	}
 }
 
 // healthy returns the nodes that count for the quorum.
-func (p *progress) healthy() []raftdef.NodeID {
+func (q *Quorum) healthy() []raftdef.NodeID {
 	var ids []raftdef.NodeID
-	for id, in := range p.in {
+	for id, in := range q.in {
 		if in {
 			ids = append(ids, raftdef.NodeID(id))
 		}
@@ -50,26 +71,26 @@ func (p *progress) healthy() []raftdef.NodeID {
 
 // quorum reports whether the healthy nodes that have their data are a quorum of a configuration. If the subject lets
 // only some members vote, the missing ones must be a minority of those.
-func (p *progress) quorum(c *raftdef.Configuration) bool {
-	present := func(v raftdef.Member) bool { return p.in[v.ID] && p.r.watch.Node(v.ID).Keeps(v) }
-	if most := p.r.opts.Subject.Capabilities().MaxVoters; most > 0 && most < len(c.Voters) {
+func (q *Quorum) quorum(c *raftdef.Configuration) bool {
+	present := func(v raftdef.Member) bool { return q.in[v.ID] && q.Watch.Node(v.ID).Keeps(v) }
+	if most := q.Subject.Capabilities().MaxVoters; most > 0 && most < len(c.Voters) {
 		return len(slices.DeleteFunc(slices.Clone(c.Voters), present)) <= (most-1)/2
 	}
-	return observe.Reaches(c, observe.Quorums(p.r.watch).Progress, present)
+	return observe.Reaches(c, observe.Quorums(q.Watch).Progress, present)
 }
 
-// obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".
-func (p *progress) obstacle() exemption {
-	if e := p.lacksQuorum(); e != "" {
+// Obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".
+func (q *Quorum) Obstacle() Exemption {
+	if e := q.lacksQuorum(); e != "" {
 		return e
 	}
-	ids := p.healthy()
+	ids := q.healthy()
 	for _, a := range ids {
-		if p.faulty(a) {
-			return exemptFault
+		if q.faulty(a) {
+			return FaultInEffect
 		}
 		for _, b := range ids {
-			if e := p.linkObstacle(a, b); e != "" {
+			if e := q.linkObstacle(a, b); e != "" {
 				return e
 			}
 		}
@@ -78,47 +99,46 @@ func (p *progress) obstacle() exemption {
 }
 
 // lacksQuorum returns the reason why the nodes are no quorum that has its data, or "".
-func (p *progress) lacksQuorum() exemption {
-	if len(p.nodes) == 0 || !p.quorum(p.r.watch.Members.Configuration) {
+func (q *Quorum) lacksQuorum() Exemption {
+	if len(q.Nodes) == 0 || !q.quorum(q.Watch.Members.Configuration) {
 		return exemptNoQuorum
 	}
-	e, _ := p.missingQuorum()
+	e, _ := q.missingQuorum()
 	return e
 }
 
 // faulty reports whether a node has an unhealthy disk or clock.
-func (p *progress) faulty(id raftdef.NodeID) bool {
-	run := p.r.play
+func (env *Env) faulty(id raftdef.NodeID) bool {
+	run := env.Play
 	disk, drift := run.Disk(id), run.Drift(id)
 	return disk.Failing() || disk.Crashes > 0 || run.Timers(id).Early.Max > 0 || max(drift, -drift) > maxDrift
 }
 
 // linkObstacle is like obstacle, for one link.
-func (p *progress) linkObstacle(from, to raftdef.NodeID) exemption {
-	switch w := p.r.play.World; {
+func (env *Env) linkObstacle(from, to raftdef.NodeID) Exemption {
+	switch w := env.Play.World; {
 	case from == to:
 	case w.Impeded(from, to) || lossy(w.Link(from, to)):
-		return exemptFault
-	case !p.timely(from, to):
+		return FaultInEffect
+	case !env.timely(from, to):
 		return exemptTimeouts
 	}
 	return ""
 }
 
-// clientObstacle is like obstacle, for a check that includes a new client.
-func (p *progress) clientObstacle() exemption { return cmp.Or(p.obstacle(), p.serviceObstacle()) }
+// ClientObstacle is like obstacle, for a check that includes a new client.
+func (q *Quorum) ClientObstacle() Exemption { return cmp.Or(q.Obstacle(), q.serviceObstacle()) }
 
 // serviceObstacle returns the reason why healthy nodes may be unable to serve a client, or "".
-func (p *progress) serviceObstacle() exemption {
-	r := p.r
+func (q *Quorum) serviceObstacle() Exemption {
 	cut := func(id raftdef.NodeID) bool {
-		return r.play.World.Impeded(raftdef.None, id) || r.play.World.Impeded(id, raftdef.None)
+		return q.Play.World.Impeded(raftdef.None, id) || q.Play.World.Impeded(id, raftdef.None)
 	}
-	absent := func(v raftdef.Member) bool { return !p.in[v.ID] }
+	absent := func(v raftdef.Member) bool { return !q.in[v.ID] }
 	switch {
-	case lossy(r.play.Link(raftdef.None, raftdef.None)) || slices.ContainsFunc(p.nodes, cut):
-		return exemptFault
-	case slices.ContainsFunc(r.watch.Members.Configuration.Voters, absent) && p.unsettled():
+	case lossy(q.Play.Link(raftdef.None, raftdef.None)) || slices.ContainsFunc(q.Nodes, cut):
+		return FaultInEffect
+	case slices.ContainsFunc(q.Watch.Members.Configuration.Voters, absent) && q.unsettled():
 		return exemptNoQuorum
 	}
 	return ""
@@ -128,11 +148,11 @@ func lossy(l sim.Link) bool { return max(l.Loss, l.Reorder, l.Some.Loss, l.Some.
 
 // timely reports whether a node's timeouts allow for its link to another: a heartbeat must be answered before the
 // election timer fires, and timers must be far enough apart for one candidate to be ahead (Raft paper §5.2).
-func (p *progress) timely(from, to raftdef.NodeID) bool {
-	run := p.r.play
+func (env *Env) timely(from, to raftdef.NodeID) bool {
+	run := env.Play
 	t, link, sync := run.Timeouts(from), run.World.Link(from, to), run.Disk(from).SyncLatency.Max
 	latency := usualDelay(link)
-	if p.exceedsDeadlines(latency) {
+	if env.exceedsDeadlines(latency) {
 		return false
 	}
 	// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
@@ -141,20 +161,20 @@ func (p *progress) timely(from, to raftdef.NodeID) bool {
 }
 
 // missingQuorum proves from the nodes' own state that they cannot make progress, or returns "".
-func (p *progress) missingQuorum() (exemption, string) {
-	w, names := p.r.watch, "the quorum "+failure.List(p.nodes)
-	best := p.mostUpToDate(p.nodes)
+func (q *Quorum) missingQuorum() (Exemption, string) {
+	w, names := q.Watch, "the quorum "+failure.List(q.Nodes)
+	best := q.mostUpToDate(q.Nodes)
 	// A node must vote for a voter with a better log, even if it does not know it (Raft dissertation §4.1).
 	electable := best.Configuration() != nil && best.Configuration().Voter(best.ID)
 	last := raftdef.Index(0)
-	for _, id := range p.nodes {
+	for _, id := range q.Nodes {
 		n := w.Node(id)
 		c := n.Configuration()
 		if last = max(last, n.Seen.LastIndex); n.Up && (c == nil || n.Shows() != subject.ShowsAll) {
 			last = max(last, w.Commit) // nothing shows that it lacks an entry
 		}
 		outdated := electable && n.Seen.ConfigurationIndex < best.Seen.ConfigurationIndex
-		if c != nil && !p.quorum(c) && !outdated {
+		if c != nil && !q.quorum(c) && !outdated {
 			return exemptNoQuorum, fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
 				n.Seen.ConfigurationIndex, id, c, names)
 		}
@@ -167,8 +187,8 @@ func (p *progress) missingQuorum() (exemption, string) {
 }
 
 // mostUpToDate returns the node whose log the others have to vote for.
-func (p *progress) mostUpToDate(ids []raftdef.NodeID) *observe.Node {
-	w := p.r.watch
+func (env *Env) mostUpToDate(ids []raftdef.NodeID) *observe.Node {
+	w := env.Watch
 	return w.Node(slices.MaxFunc(ids, func(a, b raftdef.NodeID) int { return compareLogs(w.Node(a), w.Node(b)) }))
 }
 
@@ -178,14 +198,26 @@ func compareLogs(a, b *observe.Node) int {
 
 // unsettled reports whether the nodes may be no quorum for one of them that hides its log. With an empty log, a server
 // cannot tell whether it has lost data, and may need every other node. Or it may have missed a membership change.
-func (p *progress) unsettled() bool {
-	r := p.r
-	clients := r.play.Workload().Counts().Started > 0
-	return slices.ContainsFunc(p.nodes, func(id raftdef.NodeID) bool {
-		if !r.play.Unsettled(id) || r.watch.Node(id).Shows() == subject.ShowsAll {
+func (q *Quorum) unsettled() bool {
+	clients := q.Play.Workload().Counts().Started > 0
+	return slices.ContainsFunc(q.Nodes, func(id raftdef.NodeID) bool {
+		if !q.Play.Unsettled(id) || q.Watch.Node(id).Shows() == subject.ShowsAll {
 			return false
 		}
-		s, onWire := r.watch.Wire(id)
-		return clients || onWire && (!s.Settled || r.play.Changing())
+		s, onWire := q.Watch.Wire(id)
+		return clients || onWire && (!s.Settled || q.Play.Changing())
 	})
+}
+
+const (
+	// maxLoss and maxDrift are the limits of a healthy link and clock, in parts per million.
+	maxLoss  = timeline.MaxLoss
+	maxDrift = 50_000
+)
+
+// giveUp records that the premise of the rule cannot be met.
+func (p *Check) giveUp(e Exemption, why string) {
+	p.Exempt(e)
+	p.Lack, p.Hopeless = why, e != exemptTimeouts
+	p.Watch.Note("liveness: %s", why)
 }

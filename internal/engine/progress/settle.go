@@ -1,0 +1,77 @@
+package progress
+
+import "raftsim/raft/raftdef"
+
+// Settle runs the whole cluster, as the scenario left it, until nothing is left to do or the bound has passed. The
+// expectations of the end are checked afterwards. It returns false if the run is over.
+func (p *Check) Settle() bool {
+	var all []raftdef.NodeID
+	for _, n := range p.Watch.Nodes() {
+		all = append(all, n.ID)
+	}
+	latency := p.Latency(all)
+	round := p.Round(all, latency)
+	p.begun, p.write = p.now(), idleWrite{}
+	end := max(p.begun, p.Play.World.HeldUp(all)) + p.startup() + Rounds*round
+	last, applied := end+MaxExtensions*Rounds*round, p.Applied()
+	backlog := p.newCatchUp(all)
+	// The clients' last requests must arrive before the cluster can be quiet.
+	for t := p.begun + 2*latency; t <= end; t += p.Interval() {
+		if p.within = t - p.begun; !p.RunUntil(t) {
+			return false
+		}
+		if p.quiet() {
+			p.within = end - p.begun
+			return true
+		}
+		if id := p.Watch.Leader(); id != raftdef.None && p.lacksOwnEntry(p.Watch.Node(id)) {
+			p.write.offer(p.RunningNodes())
+		}
+		p.noteHalfway(end)
+		p.NoteChanges(p.begun)
+		// A replica may get its log one entry at a time.
+		if now := p.Applied(); t > end-round && end < last && now > applied {
+			end, applied = end+round, now
+		}
+		end += backlog.extension(t+p.Interval() > end)
+	}
+	if p.Watch.Awaited() != raftdef.None {
+		if p.SelectRunning(); p.Obstacle() == "" {
+			p.Watch.Promotes()
+		}
+	}
+	return true
+}
+
+// AwaitLeader gives the cluster the rest of its time to settle, and reports whether it gets a leader that reaches a
+// quorum. An idle cluster looks settled until its nodes notice that their leader is cut off.
+func (p *Check) AwaitLeader() bool {
+	for p.now()+p.Interval() <= p.begun+p.within && p.RunUntil(p.now()+p.Interval()) {
+		if led, _ := p.Play.Meter().Led(); led {
+			return p.Settle()
+		}
+	}
+	return false
+}
+
+// Applied returns the sum of the running replicas' applied indexes.
+func (env *Env) Applied() (sum raftdef.Index) {
+	for _, n := range env.Watch.Running() {
+		sum += n.Seen.Applied
+	}
+	return sum
+}
+
+// quiet reports whether a majority follows a leader, and every running replica has applied the leader's whole log.
+func (env *Env) quiet() bool {
+	if !env.Watch.Led() || env.Play.Changing() || env.Watch.Awaited() != raftdef.None {
+		return false
+	}
+	last := env.Watch.Node(env.Watch.Leader()).Seen.LastIndex
+	for _, n := range env.Watch.Running() {
+		if s := &n.Seen; s.LastIndex != last || s.Commit != last || s.Applied != last {
+			return false
+		}
+	}
+	return true
+}
