@@ -82,7 +82,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		"lost vote requests": {
 			file: scenario("{at: 1s, crash: leader}, {at: 1s, cut: {from: all, to: all, messages: [RequestVote]}}",
 				commits, ""),
-			cause: narrative.NoWinner, says: "had not won term", keeps: []string{"crash", "cut"},
+			cause: narrative.NoWinner, says: "is a candidate in term .* only its own", keeps: []string{"crash", "cut"},
 		},
 		"outage at a random time": {
 			file:  scenario("{at: 1s..1100ms, for: 1s, pause: all}", `{downtime: "< 800ms"}`, ""),

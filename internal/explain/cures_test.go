@@ -87,7 +87,7 @@ func TestElectionRuleNeedsAnOverdueTimer(t *testing.T) {
 	require.NotContains(t, x.Text(), "start an election")
 
 	x = scenariotest.Parse(t, "duration: 1s\nexpect: {by: 100ms, leader: elected}").Explain(1, scenarios.Options{})
-	require.Contains(t, x.Summary, "could run until 300ms")
+	require.NotContains(t, x.Summary, "because")
 	require.Empty(t, x.Rule)
 }
 

@@ -5,6 +5,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -39,6 +40,11 @@ func (p *Replay) newRecorder() (*recording.Recorder, verdict.Options) {
 func (p *Replay) keepOnset(o verdict.Options) recording.Keep {
 	if p.result.Events <= mostRecorded {
 		return recording.Keep{}
+	}
+	if f := &p.result.Fields; p.result.Property == script.TimingHolds && f.To > 0 {
+		middle := p.eventAt(failure.Midpoint(f))
+		from := middle - min(middle, mostRecorded/2)
+		return recording.Keep{From: from, To: from + mostRecorded}
 	}
 	type mark struct {
 		commit raftdef.Index

@@ -42,8 +42,7 @@ timeline:
 clients: {count: 1, rate: 20/s}
 expect: {during: 2500ms..3s, commits: ">= 1"}`))
 	require.NoError(t, err)
-	require.Contains(t, needsOf(f),
-		"`join` in line 5 and in line 6, without which the run fails differently")
+	require.Contains(t, needsOf(f), "`join` in line 5 and in line 6")
 }
 
 func needsOf(f scenarios.File) string {

@@ -108,13 +108,14 @@ func TestAccountOfAStaleReadShowsItsPartition(t *testing.T) {
 	require.Positive(t, shown)
 }
 
-func TestAccountEndsWhereTheStateIsTaken(t *testing.T) {
+func TestAccountEndsWithTheOutage(t *testing.T) {
 	x := accountOf(t, parse(t, ledByN1+`- {during: 500ms..1500ms, crash: [n1, n2]}
 - {at: 2900ms, snapshot: all}
 cluster: {nodes: 3}
 clients: {count: 1, rate: 20/s}
 expect: {downtime: "< 1s"}`), 1, scenarios.Options{})
-	require.LessOrEqual(t, x.Lines[len(x.Lines)-1].At, x.WaitingAt, x.Text())
+	require.Contains(t, x.Text(), "each of n1 and n2 is down")
+	require.NotContains(t, x.Text(), "snapshot")
 }
 
 func TestStallNamesOnlyALimitedLink(t *testing.T) {

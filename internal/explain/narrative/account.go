@@ -27,6 +27,9 @@ func Account(r *recording.Run, v Violation) Explanation {
 // Cited returns the IDs of the steps of the full explanation.
 func Cited(c *Context) []uint64 { return c.cited }
 
+// Middle returns the last event before the midpoint of an outage, or the zero value for another failure.
+func Middle(c *Context) Moment { return c.middle }
+
 // SetNeeds sets the clause about the faults that a failure needs. "" removes it.
 func SetNeeds(c *Context, clause string) {
 	c.needs = nil
@@ -48,7 +51,8 @@ func BlamesScenario(d *Diagnosis) bool { return d.byScenario }
 func Lasting(property string) bool { return slices.Contains(lasting, property) }
 
 // shorten returns the steps of the account. It keeps every deciding event, and then the latest of each lower rank.
-// The limits do not apply to the timeline's actions or to the main faults, since the failure may need any of them.
+// The timeline's actions and the main faults are always shown, since the failure may need any of them. The former do
+// not count towards the limits, so that they displace no evidence.
 func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 	const deciding, evidence, turningPoint, other = 0, 1, 2, 3
 	ranks := map[int]int{}
@@ -71,7 +75,17 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 			delete(ranks, end)
 		}
 	}
-	places = slices.Sorted(maps.Keys(ranks))
+	var kept, scripted []int
+	for _, a := range f.actionsUpTo(v.at) {
+		for _, i := range append(outcome(f.query, a.From), a.From) {
+			if _, ranked := ranks[i]; ranked && a.Entry != nil {
+				scripted = append(scripted, i)
+			} else if ranked && faults[a.From] {
+				kept = append(kept, i)
+			}
+		}
+	}
+	places = slices.DeleteFunc(slices.Sorted(maps.Keys(ranks)), func(i int) bool { return slices.Contains(scripted, i) })
 	slices.SortFunc(places, func(a, b int) int { return cmp.Or(ranks[a]-ranks[b], b-a) })
 	limits := [...]int{mostSteps, accountSteps + 2, accountSteps + 2, accountSteps}
 	if slices.Contains(lasting, v.Property) { // the state of the nodes follows
@@ -81,14 +95,7 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 	for n < len(places) && n < limits[ranks[places[n]]] {
 		n++
 	}
-	places = places[:n]
-	for _, a := range f.actionsUpTo(v.at) {
-		for _, i := range append(outcome(f.query, a.From), a.From) {
-			if _, ranked := ranks[i]; ranked && (a.Entry != nil || faults[a.From]) {
-				places = lists.AppendNew(places, i)
-			}
-		}
-	}
+	places = lists.AppendNew(places[:n], append(kept, scripted...)...)
 	for _, i := range places {
 		if end, ended := ends[i]; ended && !slices.Contains(places, end) {
 			f.note(i, "until "+f.timeOf(end))

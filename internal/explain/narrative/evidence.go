@@ -41,6 +41,8 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 	counted := e.Kind == recording.Vote && v.about(failure.Votes) && f.lastChange(e.Node, v.at, wins) >= i
 	if counted && e.RPC == raftdef.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
 		f.claim(some{kinds: voteReplies, from: e.From, to: e.Node, says: saysYes, delivered: true, since: i})
+		f.add(f.lastChange(e.Node, i, func(was, is state) bool { return was.Term < e.Term && is.Term == e.Term }), cause)
+		f.add(triggerOf(f.query, sent), cause)
 		d.Text = fmt.Sprintf("%v counts a vote from term %d", e.Node, e.Term)
 	}
 	asked := f.CausedBy(sent)

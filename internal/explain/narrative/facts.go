@@ -64,7 +64,7 @@ func (nobodyLeads) refuted(q query, v *Violation) bool {
 
 func succeeds(reply recording.Transmission) bool { return !reply.Rejected && reply.Error == "" }
 
-// hasLed states that a node, or any for [raftdef.None], has led a term.
+// hasLed states that a node has led a term.
 type hasLed struct {
 	node raftdef.NodeID
 	term raftdef.Term

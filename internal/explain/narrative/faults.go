@@ -40,6 +40,9 @@ func addActions(f *finder, end int, needed []script.Entry) {
 		ended, relevant := a.To >= 0 && a.To <= end, scripted <= FewActions
 		if e := a.Entry; e != nil {
 			rest := slices.DeleteFunc(slices.Clone(needed), func(n script.Entry) bool { return sameLine(&n, e) })
+			if _, burst := e.Action.(script.Burst); burst && f.Scenario.Generator() != "" {
+				relevant = false // generated load shows in the requests that matter
+			}
 			relevant = relevant || len(rest) < len(needed) || e.Trigger.Kind == script.During && !ended
 			needed = rest
 		}
@@ -62,6 +65,35 @@ func addActions(f *finder, end int, needed []script.Entry) {
 		}
 		for _, i := range events {
 			f.add(i, fault)
+		}
+	}
+}
+
+// addStranding adds the cuts and the crash of each leader that appends an entry in a step, and has not committed it
+// when its leadership ends. Lost messages are on no chain of causes.
+func addStranding(f *finder, at int) {
+	for _, i := range slices.Sorted(maps.Keys(f.steps)) {
+		for _, t := range f.Nodes {
+			s := t.At(i)
+			if s.Role != raftdef.Leader || s.LastIndex <= t.At(i-1).LastIndex {
+				continue
+			}
+			leads := func(o state) bool { return o.Up && o.Role == s.Role && o.Term == s.Term }
+			end := f.lastChange(t.ID, at, func(was, is state) bool { return leads(was) && !leads(is) })
+			if end < i || t.At(end-1).Commit >= s.LastIndex {
+				continue
+			}
+			f.fell(t.ID, end)
+			if f.steps[i] == itself { // the failure is about this entry, so its replacement matters too
+				f.add(f.lastChange(t.ID, at, func(was, is state) bool {
+					return was.LastTerm == s.Term && is.LastTerm != s.Term
+				}), itself)
+			}
+			for _, c := range f.Spells {
+				if c.Kind == recording.CutOff && c.Node == t.ID && c.From < end && (c.To < 0 || c.To > i) {
+					f.add(c.From, cause)
+				}
+			}
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package narrative
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -9,29 +8,33 @@ import (
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // idleNodes says that nodes have not campaigned, and names any election timeouts that the scenario changed. It returns
-// Raft's rule only if one of them has outwaited its timeout.
+// Raft's rule only if one of them has outwaited its timeout, and nothing for an ordinary wait.
 func idleNodes(q query, v *Violation, ids []raftdef.NodeID) (text, rule string) {
 	var changed []string
-	var due []time.Duration
+	overdue := false
 	for _, id := range ids {
 		if s := q.spell(recording.Timeouts, id, v.at); s != nil {
 			changed = append(changed, s.Text)
 		}
-		due = append(due, electionDue(q, v, id))
+		overdue = overdue || electionDue(q, v, id) < q.Events[v.at+1].At
+	}
+	if !overdue && changed == nil {
+		return "", ""
 	}
 	text, rule = words.List(ids)+" did not start an election", words.Stands
 	if slices.ContainsFunc(ids, func(id raftdef.NodeID) bool { return q.Nodes[id-1].At(v.at).Shows != subject.ShowsAll }) {
 		text = words.List(ids) + " reported no new election"
 	}
-	if len(due) > 0 && slices.Min(due) >= q.Events[v.at+1].At {
-		text, rule = fmt.Sprintf("the election timeout of %s could run until %s",
-			words.List(ids), words.Duration(slices.Min(due))), ""
-	} else if q.timersDelayed(ids, v.at) {
+	if v.measuresOutage() {
+		text += " by " + words.Duration(failure.Midpoint(&v.Fields))
+	}
+	if !overdue || q.timersDelayed(ids, v.at) {
 		rule = ""
 	}
 	if len(changed) > 0 {

@@ -44,7 +44,8 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 		d.lossesFit = d.lossesFit || forgot && id == o.Node && !v.LossesIrrelevant && !v.LossesUntested
 	}
 	p := periodOf(f.query, o, f.longestTimeout(v))
-	if !v.hasDeadline() || d.Text == "" { // otherwise the cause has cited its own events
+	// Otherwise the cause has cited its own events, or the state shows the fault.
+	if !v.hasDeadline() || d.Text == "" && !(v.measuresOutage() && o.Impeded) {
 		if !IsWait(v.Code) && o.At > 0 {
 			f.add(o.since, itself)
 		}

@@ -10,7 +10,25 @@ import (
 )
 
 // requestCauses add to any other cause of a bound on requests.
-var requestCauses = []proposer{{"slow-request", is(failure.Latency, failure.Abandoned), slowRequest}}
+var requestCauses = []proposer{
+	{"slow-request", is(failure.Latency, failure.Abandoned), slowRequest},
+	{"slow-request", is(failure.Downtime), pendingRequest},
+}
+
+// pendingRequest shows the last request before the middle of an outage. A leader cannot serve a client that is waiting
+// for another node.
+func pendingRequest(f *finder, v *Violation) Diagnosis {
+	i := f.lastEvent(v.since, v.at, func(e *event) bool { return e.Request != nil })
+	if i < 0 || !led(v) && f.Events[i].Kind != recording.Lost {
+		return Diagnosis{}
+	}
+	f.add(i, itself)
+	next := i + 1 + slices.IndexFunc(f.Events[i+1:], func(e event) bool { return e.Client == f.Events[i].Client })
+	if next > v.at && f.Events[next].Kind == recording.Wake {
+		f.note(i, "the client waits for an answer until its timeout at "+f.timeOf(next))
+	}
+	return Diagnosis{}
+}
 
 // slowestAttempts returns the events in which the request with the longest wait reached a node, or was dropped.
 func slowestAttempts(q query, v *Violation) (attempts []int) {

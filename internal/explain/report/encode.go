@@ -165,7 +165,7 @@ func focus(r *recording.Run, p *Page) int {
 		return r.Actions[0].From
 	case !p.Failed:
 		return 0
-	case r.Events[last].Kind == recording.Check:
+	case r.Events[last].Kind == recording.Check && !p.marksOutage:
 		return last
 	case r.Place(p.Event) >= 0:
 		return r.Place(p.Event)

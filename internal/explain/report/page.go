@@ -66,6 +66,9 @@ type Page struct {
 	Chances []Chance
 	// Operations is the client history, and Contradicting its non-linearizable part.
 	Operations, Contradicting []checker.Operation
+
+	// marksOutage is set if Event is the middle of an outage.
+	marksOutage bool
 }
 
 // Chance counts the failing continuations that branch after an event.
@@ -117,7 +120,8 @@ func Write(w io.Writer, r *recording.Run, p *Page) error {
 	for _, name := range scripts {
 		program.Write(part(name))
 	}
-	page, err := template.ParseFS(files, "page/page.html", "page/figure.html")
+	page, err := template.New("page.html").Funcs(template.FuncMap{"code": withCode}).
+		ParseFS(files, "page/page.html", "page/figure.html")
 	if err != nil {
 		return err
 	}
@@ -136,6 +140,13 @@ func Write(w io.Writer, r *recording.Run, p *Page) error {
 		p, template.CSS(append(part("page.css"), part("figure.css")...)), template.JS(program.String()), template.JS(data),
 		leftOut(r), capital(said), capital(cause), reference, steps, r,
 	})
+}
+
+var backticked = regexp.MustCompile("`([^`]+)`")
+
+// withCode escapes a text, and sets its parts in backticks as code.
+func withCode(text string) template.HTML {
+	return template.HTML(backticked.ReplaceAllString(template.HTMLEscapeString(text), "<code>$1</code>"))
 }
 
 // step is a step of the story: what happened, and what there is to know about it.

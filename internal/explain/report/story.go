@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -12,6 +13,29 @@ import (
 
 // mostSteps is how many steps a page tells of a run that nothing is wrong with.
 const mostSteps = 48
+
+// MarkFailure shortens the step of a failed check, whose message is the headline. For an outage, it moves that step and
+// the page's marker to the middle, because the check may run long after the recovery.
+func MarkFailure(p *Page, middle narrative.Moment) {
+	last := len(p.Steps) - 1
+	if !p.Steps[last].Fails {
+		return
+	}
+	p.Steps = slices.Clone(p.Steps)
+	p.Steps[last].Text = "the check fails"
+	if middle.Event == 0 {
+		return
+	}
+	p.Steps, p.Event = p.Steps[:last], middle.Event
+	marker := narrative.Step{Event: middle.Event, At: middle.At, Text: "the outage is in progress", Fails: true}
+	i, isStep := slices.BinarySearchFunc(p.Steps, marker, func(a, b narrative.Step) int {
+		return cmp.Or(cmp.Compare(a.Event, b.Event), a.Part-b.Part)
+	})
+	if !isStep {
+		p.Steps = slices.Insert(p.Steps, i, marker)
+	}
+	p.marksOutage = true
+}
 
 // milestones are the events that matter in any run: the first election and the way of the first write in full, then each fault and who came to
 // lead after it.

@@ -2,12 +2,14 @@ package report_test
 
 import (
 	"html"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/explain"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
@@ -83,4 +85,18 @@ timeline:
 	r := f.Run(1, logging)
 	require.Equal(t, scenarios.Pass, r.Verdict)
 	require.Equal(t, 7, try(t, f.Again(&r, logging), "passing.js", nil))
+}
+
+func TestOutageIsMarkedInItsMiddle(t *testing.T) {
+	f := scenariotest.Parse(t, "duration: 6s\nclients: {count: 1}\nexpect: {downtime: '< 1s'}\n"+
+		"timeline: [{during: 1s..4s, cut: {from: rest, to: leader}}]")
+	again := f.Again(new(f.Run(1, scenarios.Options{})), scenarios.Options{})
+	explain.SetNeeds(again.Replay, explain.Needs{Text: "`<cut>` in line 4"})
+	var page strings.Builder
+	require.NoError(t, again.WriteReport(&page))
+	require.Contains(t, page.String(), "<code>&lt;cut&gt;</code> in line 4")
+	require.Regexp(t, `(?s)are cut off</button>.*the outage is in progress</button>.* ends</button>`, page.String())
+	marker := regexp.MustCompile(`(\d+),"text":"the outage is in progress"`).FindStringSubmatch(page.String())
+	require.NotNil(t, marker)
+	require.Contains(t, page.String(), `"focus":`+marker[1]+",")
 }

@@ -224,12 +224,7 @@ func endpoints(ids ...raftdef.NodeID) string {
 }
 
 // Duration formats a duration as scenarios usually write it, "100s" rather than "1m40s", to about a millisecond.
-func Duration(d time.Duration) string {
-	if d >= time.Minute && d < time.Hour && d%time.Second == 0 {
-		return fmt.Sprintf("%ds", d/time.Second)
-	}
-	return Rounded(d.String())
-}
+func Duration(d time.Duration) string { return Rounded(d.String()) }
 
 // Span formats a range of durations: "150ms..300ms".
 func Span(least, most time.Duration) string {

@@ -2,8 +2,10 @@ package words
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -70,7 +72,20 @@ func Rule(detail string) (string, bool) {
 }
 
 // Rounded truncates the durations in a text to milliseconds.
-func Rounded(text string) string { return exact.ReplaceAllString(text, "$1$2$3$4") }
+func Rounded(text string) string { return exact.ReplaceAllString(InSeconds(text), "$1$2$3$4") }
+
+// InSeconds rewrites the durations below an hour in seconds, the unit of the steps: "125.6s" for "2m5.6s".
+func InSeconds(text string) string {
+	return minutes.ReplaceAllStringFunc(text, func(match string) string {
+		d, err := time.ParseDuration(match)
+		if err != nil {
+			return match
+		}
+		return fmt.Sprint(int64(d/time.Second)) + strings.TrimLeft(match, "0123456789m")
+	})
+}
+
+var minutes = regexp.MustCompile(`\b\d\d?m\d\d?(\.\d+)?s\b`)
 
 // exact matches durations with sub-millisecond digits.
 var exact = regexp.MustCompile(`\b(\d+)\.\d{3,}(ms)\b|(\d\.\d{3})\d+(s)\b`)

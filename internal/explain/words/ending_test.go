@@ -38,6 +38,6 @@ func TestEveryPropertyHasWords(t *testing.T) {
 }
 
 func TestRoundedKeepsMilliseconds(t *testing.T) {
-	require.Equal(t, "1.311s, 2.257s, 31ms, 1.5ms, 1m2.345s",
+	require.Equal(t, "1.311s, 2.257s, 31ms, 1.5ms, 62.345s",
 		words.Rounded("1.311s, 2.2579s, 31.2345ms, 1.5ms, 1m2.3456s"))
 }

@@ -84,7 +84,9 @@ const Patience = impl.Patience
 
 func Place(i raft.Index, t raft.Term) string { return impl.Place(i, t) }
 
-const Random = impl.Random
+// Random keeps its released text. Explanations omit the second sentence.
+const Random = "in Raft, a split vote costs another election timeout. A wider timeout range makes split votes " +
+	"rarer (paper §5.2)"
 
 const Replaced = impl.Replaced
 

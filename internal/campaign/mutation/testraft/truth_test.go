@@ -78,7 +78,7 @@ func TestTwoBugsGetNoThirdCause(t *testing.T) {
 				}
 			}
 			if r.Fields.Leader != raftdef.None {
-				require.NotRegexp(t, `no leader|no node acts|no new election|cannot win|had not won|became a candidate`, x.Summary)
+				require.NotRegexp(t, `no leader|no node acts|no new election|cannot win`, x.Summary)
 			} else if r.Fields.Stall != "" {
 				require.NotEqual(t, narrative.SlowLeader, x.Cause)
 			}

@@ -20,7 +20,7 @@ class Panel {
     document.getElementById('what').textContent = step === undefined ? capital(run.text(i)) : `${step + 1}. ${capital(run.steps[step].text)}`;
     const fails = run.fails(i);
     document.getElementById('where').textContent = `${clock(run.time[i])}, event ${run.id[i].toLocaleString('en')}` +
-      (run.failed && i === run.focus ? fails ? ': the check fails here' : ': the violation occurs here' : '');
+      (run.failed && i === run.focus && !fails ? ': the violation occurs here' : '');
     document.getElementById('notes').replaceChildren(...(run.steps[step]?.notes ?? []).map(note => make('p', capital(note) + '.')));
     this.changes(fails ? -1 : i);
     this.links(fails ? -1 : i);

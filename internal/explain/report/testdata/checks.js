@@ -7,7 +7,7 @@
     const last = run.steps.at(-1);
     check('it opens when the check ended', drawing.selected === run.focus && last.event === run.focus, drawing.selected);
     check('which is no fault of a node', last.fails && last.lane === 0, JSON.stringify(last));
-    check('and says so', text('what').includes('he check fails: expected') && text('where').startsWith('2.500 s'),
+    check('and says so', text('what').endsWith('he check fails') && text('where').startsWith('2.500 s'),
       text('what') + text('where'));
     check('what happened then is no cause', text('links') === '' && text('changes') === '', text('links'));
     check('the odds have a row', drawing.head > HEAD && text('lanes').includes('failing reruns'), drawing.head);
