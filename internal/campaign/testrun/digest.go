@@ -37,7 +37,7 @@ const (
 // failureKind holds the failures with one check and code, or with one broken rule.
 type failureKind struct {
 	check, code, rule string
-	// test is the first test that had such a failure, and replay is the line with its command.
+	// test is the first test that had such a failure, and replay has the lines with its commands.
 	test, replay string
 	// cause has the lines that name the bug, if only the explanation does.
 	cause    string

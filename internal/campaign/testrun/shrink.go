@@ -23,8 +23,8 @@ func failsAlone(m *shrink.Minimum, run scenarios.Options) bool {
 	return r.Property == m.Result.Property && r.Code == m.Result.Code
 }
 
-// shrinkFailure logs the smallest scenario that fails like a run. If that fails by itself, it becomes one of the test's
-// artifacts. The search stops at half of the time that -timeout has left.
+// shrinkFailure logs the smallest scenario that fails like a run, and its account. If it fails by itself, it becomes
+// one of the test's artifacts. The search stops at half of the time that -timeout has left.
 func shrinkFailure(t *testing.T, f scenarios.File, failed *scenarios.Result, run scenarios.Options) {
 	t.Helper()
 	if verdict.ShrinkCommand(failed).Verb == "" {
@@ -42,6 +42,9 @@ func shrinkFailure(t *testing.T, f scenarios.File, failed *scenarios.Result, run
 	if err != nil {
 		t.Errorf("cannot shrink the run: %v", err)
 		return
+	}
+	if x := account(scenarios.File{Path: minimalFile, Scenario: m.Scenario}, &m.Result, run); len(x.Lines) > 0 {
+		defer t.Log(x.Text())
 	}
 	if !failsAlone(m, run) {
 		t.Logf("this smaller scenario fails only with the test's script or options, so keep the test itself:\n%s",

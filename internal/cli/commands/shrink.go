@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/replay"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
@@ -229,11 +230,15 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 	}
 	s.Sayf("%s, %s, after %s: %s\n", phrase.Entries(len(m.Scenario.Timeline)),
 		phrase.Count(m.Scenario.Cluster.Nodes, "node"), phrase.Count(m.Runs, "run"), m.Result.Line())
+	m.Result.File = cmp.Or(f.out.Value, "<stdout>")
 	if f.out.Given {
-		m.Result.File = f.out.Value
-		replay := verdict.ReplayCommand(&m.Result) // the file names its mutant
-		replay.Failure = m.Result.ID
-		s.SayVerbatimf("  replay: %s\n", s.ForUser(replay))
+		command := verdict.ReplayCommand(&m.Result) // the file names its mutant
+		command.Failure = m.Result.ID
+		s.SayVerbatimf("  replay: %s\n", s.ForUser(command))
+	}
+	if searching.Err() == nil { // the account takes further runs
+		f.options.Canceled = signaled.Err
+		replay.PrintMinimal(s.ForReport(true), m, f.options)
 	}
 	if signaled.Err() != nil {
 		s.Sayf("interrupted; this is the smallest scenario so far\n")

@@ -19,7 +19,10 @@ func TestShrink(t *testing.T) {
 	require.Empty(t, got.out)
 	require.Regexp(t, `^1 entry, 3 nodes, after \d+ runs: leader-elected: expected a leader by 300ms, but .*\)
   replay: raftsim replay minimal.yaml --seed 1 --failure leader-elected/never-elected
-$`, got.err)
+
+.*expected a leader by 300ms(?s:.*)
+what led to it:(?s:.*)
+state `, got.err)
 	require.Zero(t, raftsim(t, "run", "minimal.yaml").code)
 
 	text, err := os.ReadFile("minimal.yaml")
