@@ -130,7 +130,7 @@ func TestTimeoutFuzzingKeepsTimeoutsPerNode(t *testing.T) {
 	const file = "name: p\nduration: 8s\ntimeline: [{at: 0s, timeouts: {election: 2s..3s}, on: [n2, n3]}]\n"
 	inFolder(t, map[string]string{"p.yaml": file, "later.yaml": strings.Replace(file, "0s", "1s", 1)})
 	const flags = " --strategy timeouts --skip-faults timeout --seed 5 --count 1"
-	worst := regexp.MustCompile(`(worst outage: .* for [\d.]+s .*2s..3s\)\n)  replay: raftsim (.*)`)
+	worst := regexp.MustCompile(`(worst outage: .* for [\d.]+s .*2s..3s\)\n) +raftsim (.*)`)
 	found := worst.FindStringSubmatch(exits(t, console.ExitPass, "fuzz p.yaml"+flags))
 	require.NotNil(t, found)
 	steps := `.*n1, leader of term \d+, .* leaves n2 and n3\n.* campaigns for term (?s:.*) leads term`

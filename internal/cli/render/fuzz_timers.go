@@ -10,12 +10,13 @@ import (
 	"raftsim/internal/util/phrase"
 )
 
-// printWorstOutage shows how the timeouts have fared in the runs that passed.
-func (c *Fuzzer) printWorstOutage(s console.Streams, worst *fuzz.Played) {
-	if worst != nil {
-		s.Printf("worst outage: %s\n  replay: %s\n",
-			describeOutage(worst), c.s.ForUser(c.f.Mutant.Replay(&worst.Result)))
+// worstOutage returns the lines on how the timeouts have fared in the runs that passed, or "".
+func (c *Fuzzer) worstOutage(worst *fuzz.Played) string {
+	if worst == nil {
+		return ""
 	}
+	return fmt.Sprintf("worst outage: %s\n%*s%s\n",
+		describeOutage(worst), labelColumns, "", c.s.ForUser(c.f.Mutant.Replay(&worst.Result)))
 }
 
 func describeOutage(p *fuzz.Played) string {
