@@ -27,8 +27,9 @@ func (w *World) arm(a *alarm, at time.Duration, what queuedWhat) {
 	a.seq = w.queue.push(at, what)
 }
 
-// due says whether the alarm goes off with event e, and disarms it then. What comes
-// up for nothing is no event of the world.
+func (a *alarm) disarm() { a.armed, a.queued = never, never }
+
+// due reports whether the alarm goes off with event e. If the alarm was postponed, it queues the event again.
 func (w *World) due(a *alarm, e queued) bool {
 	if e.seq != a.seq {
 		return false
@@ -42,6 +43,5 @@ func (w *World) due(a *alarm, e queued) bool {
 		a.seq = w.queue.push(a.armed, e.what)
 		return false
 	}
-	a.armed, a.queued = never, never
 	return true
 }

@@ -261,7 +261,7 @@ func plus(a, b uint64) uint64 {
 // other nodes, and for empty or duplicate file names. It retains the contents without modifying them.
 func (w *World) Furnish(id raftdef.NodeID, state DiskState) bool {
 	n := w.node(id)
-	if n == nil || n.boots > 0 || n.booting || len(n.disk.names) > 0 {
+	if n == nil || n.boots > 0 || n.state != down || len(n.disk.names) > 0 {
 		return false
 	}
 	d := &n.disk

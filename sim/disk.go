@@ -9,7 +9,6 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -26,8 +25,6 @@ type disk struct {
 	// notes are the last note and the one before it, which a crash may bring back; noted is how many there are.
 	notes [2][wal.NoteBytes]byte
 	noted int
-	// booting is true while the node boots, which is when a disk may be read.
-	booting bool
 	// longest is the length of the longest file that was ever closed.
 	longest int
 	memory  spares
@@ -63,9 +60,9 @@ type disk struct {
 	watcher       func(fileop.Op) fileop.Outcome
 	watcherOrigin fault.Origin
 	nextSyncFails bool
-	// readOnly is set once the watcher has remounted the disk. That lasts while the node's life is readOnlyLife.
-	readOnly     bool
-	readOnlyLife uint32
+	// readOnly is set once the watcher has remounted the disk. That lasts while the node's epoch is readOnlyEpoch.
+	readOnly      bool
+	readOnlyEpoch uint32
 }
 
 var (
@@ -99,7 +96,7 @@ type syncing struct {
 	err           error
 	cause         EventID
 	started       time.Duration
-	life          uint32
+	epoch         uint32
 	// done is true when the disk has done its part, and only the node has not been told.
 	done bool
 	// fails is set if the sync is to fail, whatever the settings are at its end.
@@ -134,7 +131,7 @@ func (d *disk) set(c Disk) {
 
 // List implements [wal.FS].
 func (d *disk) List() ([]string, error) {
-	if !d.booting {
+	if d.node.state != booting {
 		return nil, d.fault("list", ".", errNotBooting)
 	}
 	if err := d.syncNames(); err != nil {
@@ -149,7 +146,7 @@ func (d *disk) List() ([]string, error) {
 
 // ReadFile implements [wal.FS].
 func (d *disk) ReadFile(name string) ([]byte, error) {
-	if !d.booting {
+	if d.node.state != booting {
 		return nil, d.fault("read", name, errNotBooting)
 	}
 	f := find(d.names, name)
@@ -176,7 +173,7 @@ func (d *disk) ReadFile(name string) ([]byte, error) {
 
 // Rewrite implements [wal.Rewriter].
 func (d *disk) Rewrite(name string, from int64) error {
-	if !d.booting {
+	if d.node.state != booting {
 		return d.fault("write", name, errNotBooting)
 	}
 	f := find(d.names, name)
@@ -205,7 +202,7 @@ func (d *disk) Note(p []byte) {
 
 // Noted implements [wal.Noter].
 func (d *disk) Noted() ([]byte, error) {
-	if !d.booting {
+	if d.node.state != booting {
 		return nil, d.fault("read", "the note", errNotBooting)
 	}
 	if d.noted == 0 {
@@ -269,7 +266,7 @@ func (d *disk) open(name string, f *file) *handle {
 	if f.handle != nil {
 		h = new(handle)
 	}
-	*h = handle{disk: d, file: f, name: name, life: d.node.life}
+	*h = handle{disk: d, file: f, name: name, epoch: d.node.epoch}
 	f.handle = h
 	return h
 }
@@ -316,7 +313,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	ref := w.syncs.take()
 	s := w.syncs.at(ref) // filled where it is: to copy what was just made makes the processor wait
 	s.file, s.upTo, s.version, s.ticket, s.err = file, upTo, version, t, err
-	s.cause, s.life, s.done = w.cause, d.node.life, false
+	s.cause, s.epoch, s.done = w.cause, d.node.epoch, false
 	s.started, s.finishDrive = w.now, nil
 	s.fails, d.nextSyncFails = d.nextSyncFails, false
 	if d.fuse != 0 {
@@ -361,19 +358,13 @@ func (d *disk) after(f *file, at time.Duration) time.Duration {
 func (w *World) synced(e queued) {
 	n := w.nodes[e.id()-1]
 	s := w.syncs.at(e.ref())
-	if s.life != n.life {
-		s.file = nil
-		w.syncs.drop(e.ref())
-		return
-	}
-	if !s.done {
+	if s.epoch == n.epoch && !s.done {
 		s.done = true
 		w.counters.Syncs++
 		w.now = e.at // a crash may come of it
 		n.disk.finish(s)
 	}
-	if n.paused {
-		n.held = append(n.held, e)
+	if !n.admit(e, s.epoch) {
 		return
 	}
 	ticket, cause, err := s.ticket, s.cause, s.err
@@ -387,7 +378,6 @@ func (w *World) synced(e queued) {
 	}
 	w.running = n.id
 	n.process.Synced(ticket, err)
-	w.running = raftdef.None
 	w.after(n)
 }
 

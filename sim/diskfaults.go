@@ -157,16 +157,16 @@ func (d *disk) burn() {
 		return
 	}
 	n := d.node
-	w, life := n.world, n.life
+	w, epoch := n.world, n.epoch
 	w.At(w.now, func() {
-		if n.life != life || !w.crash(n) {
+		if n.epoch != epoch || !w.crash(n) {
 			return
 		}
 		w.faults.Occur(n.id, fault.SyncCrash)
-		down := n.life
+		crashed := n.epoch
 		d.restarts = true
 		w.At(w.now+downtime, func() {
-			if n.life == down && d.restarts {
+			if n.epoch == crashed && d.restarts {
 				w.Revive(n.id)
 			}
 		})
@@ -272,7 +272,7 @@ func (w *World) gaveUp(n *node, why error, rotten bool) bool {
 
 // GaveUp returns the error with which a node halted or refused to boot after a disk fault. Otherwise it returns nil.
 func (w *World) GaveUp(id raftdef.NodeID) error {
-	if n := w.node(id); n != nil && n.process == nil {
+	if n := w.node(id); n != nil && !n.up() {
 		return n.gaveUp
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft/raftdef"
 )
 
 // begin makes what is about to happen the event under way.
@@ -60,16 +59,10 @@ func (w *World) handle(e queued) {
 	case queuedTimer:
 		n := w.nodes[e.id()-1]
 		a := &n.timers[e.ref()]
-		if n.suspended() && e.seq == a.seq && a.armed != never && a.armed <= e.at {
-			// It stays armed, since nothing has fired yet, and goes off with the same event.
-			n.held = append(n.held, e)
-			return
-		}
-		if w.due(a, e) {
+		if w.due(a, e) && n.admit(e, n.epoch) { // a held timer stays armed
+			a.disarm()
 			w.fire(n, e.at, TimerID(e.ref()), a.cause, false)
 		}
-	case queuedForce:
-		w.force(e)
 	case queuedSync:
 		w.synced(e)
 	case queuedRequest:
@@ -79,10 +72,7 @@ func (w *World) handle(e queued) {
 	case queuedWake:
 		w.wake(e)
 	case queuedBoot:
-		if n := w.nodes[e.id()-1]; n.booting && n.bootSeq == e.seq {
-			w.now = e.at
-			w.boot(n)
-		}
+		w.boot(e)
 	case queuedScript:
 		w.script(e)
 	case queuedOrder:
@@ -114,32 +104,7 @@ func (w *World) fire(n *node, at time.Duration, t TimerID, cause EventID, forced
 	}
 	w.running = n.id
 	n.process.Timer(t)
-	w.running = raftdef.None
 	w.after(n)
-}
-
-// forcing is a timer that a script fires.
-type forcing struct {
-	cause EventID
-	life  uint32
-	timer TimerID
-}
-
-// force fires a timer that a script has asked for. What it was armed for is void.
-func (w *World) force(e queued) {
-	n := w.nodes[e.id()-1]
-	f := *w.forcings.at(e.ref())
-	if f.life != n.life {
-		w.forcings.drop(e.ref())
-		return
-	}
-	if n.suspended() {
-		n.held = append(n.held, e)
-		return
-	}
-	w.forcings.drop(e.ref())
-	n.timers[f.timer].armed = never
-	w.fire(n, e.at, f.timer, f.cause, true)
 }
 
 // script runs a callback.

@@ -134,8 +134,8 @@ type handle struct {
 	disk *disk
 	file *file
 	name string
-	// life is the node's life in which the file was opened.
-	life   uint32
+	// epoch is the node's epoch in which the file was opened.
+	epoch  uint32
 	closed bool
 }
 
@@ -207,4 +207,4 @@ func (h *handle) Close() error {
 	return nil
 }
 
-func (h *handle) void() bool { return h.closed || h.life != h.disk.node.life }
+func (h *handle) void() bool { return h.closed || h.epoch != h.disk.node.epoch }

@@ -52,7 +52,7 @@ func (c Disk) Failing() bool { return c.Full || c.FailSyncs || c.Errors != 0 }
 // intercepts reports whether operations have to pass through decide.
 func (d *disk) intercepts() bool { return d.watcher != nil || d.spec.Errors != 0 || d.remounted() }
 
-func (d *disk) remounted() bool { return d.readOnly && d.readOnlyLife == d.node.life }
+func (d *disk) remounted() bool { return d.readOnly && d.readOnlyEpoch == d.node.epoch }
 
 func (d *disk) connectDrive() {
 	if d.drive == nil {
@@ -80,7 +80,7 @@ func (d *disk) decide(op fileop.Op) fileop.Outcome {
 			d.recordFileError(op)
 		}
 		if chosen == fileop.ReadOnly {
-			d.readOnly, d.readOnlyLife = true, d.node.life
+			d.readOnly, d.readOnlyEpoch = true, d.node.epoch
 		}
 		outcome = cmp.Or(outcome, chosen)
 	}

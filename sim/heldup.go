@@ -47,7 +47,7 @@ func (w *World) Wake(id raftdef.NodeID) bool {
 	n.behind = 0
 	for t := range n.timers {
 		if n.timers[t].armed != never {
-			w.fireTimer(n, TimerID(t))
+			w.order(id, order{kind: EventTimer, timer: TimerID(t)})
 		}
 	}
 	return true

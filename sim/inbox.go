@@ -15,7 +15,7 @@ func (n *node) DelayInputs(busyFor func(Message) time.Duration) { n.busyFor = bu
 
 // becomeBusy blocks the node if a message that comes from the network has to wait.
 func (n *node) becomeBusy(e queued, m Message) {
-	if e.kind() != queuedMessage || n.suspended() {
+	if e.kind() != queuedMessage || n.state != running {
 		return
 	}
 	if d := n.busyFor(m); d > 0 {
@@ -38,7 +38,7 @@ func (n *node) becomeIdle(e queued) {
 func (n *node) NextInput() (m Message, timer, ok bool) {
 	w := n.world
 	e, ok := w.queue.peek()
-	if !ok || e.at != w.now || e.id() != uint16(n.id) || n.suspended() {
+	if !ok || e.at != w.now || e.id() != uint16(n.id) || n.suspendedBy != 0 {
 		return nil, false, false
 	}
 	switch e.kind() {

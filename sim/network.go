@@ -240,10 +240,10 @@ func (n *node) Send(to raftdef.NodeID, m Message) {
 	w.counters.Messages++
 	w.counters.Bytes += uint64(size)
 	if w.hooks.Sent != nil {
-		running := w.running
+		caller := w.running
 		w.running = raftdef.None
 		w.hooks.Sent(n.id, to, m)
-		w.running = running
+		w.running = caller
 	}
 	if to-1 >= raftdef.NodeID(len(w.nodes)) || to == n.id {
 		w.dropMessage(m, n.id, to, DropNowhere, w.cause, true)
@@ -297,16 +297,10 @@ func (w *World) passes(e queued, n *node, p *packet) bool {
 
 // deliver hands a message that has arrived to a process.
 func (w *World) deliver(e queued, n *node, p *packet) {
-	if n.process == nil {
-		w.beginVain(e.at)
-		w.dropPacket(e.ref(), n.id, DropDown)
-		return
-	}
 	if n.busyFor != nil {
 		n.becomeBusy(e, p.message)
 	}
-	if n.suspended() {
-		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
+	if !n.admit(e, n.epoch) {
 		return
 	}
 	m, from, cause := p.message, raftdef.NodeID(p.from), p.cause
@@ -330,7 +324,6 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		m.Release()
 		w.packets.drop(e.ref())
 	}
-	w.running = raftdef.None
 	w.after(n)
 }
 

@@ -9,7 +9,7 @@ import (
 // the node is not up.
 func (w *World) ShutDown(id raftdef.NodeID) bool {
 	n := w.node(id)
-	if n == nil || n.process == nil {
+	if n == nil || !n.up() {
 		return false
 	}
 	w.mark(Event{Kind: EventCrash, Node: id, Orderly: true})

@@ -11,10 +11,11 @@ import (
 // order is what a process is to be asked from outside, as an event of its own.
 type order struct {
 	kind      EventKind
+	timer     TimerID
 	timeouts  Timeouts
 	successor raftdef.NodeID
 	change    *Change
-	life      uint32
+	epoch     uint32
 	cause     EventID
 	// request is the fault that awaits the process's answer, or nil.
 	request *fault.Fault
@@ -24,17 +25,11 @@ type order struct {
 // is down or the timer ID is invalid.
 func (w *World) FireTimer(id raftdef.NodeID, t TimerID) bool {
 	n := w.node(id)
-	if n == nil || n.process == nil || t >= nodeenv.Timers {
+	if n == nil || !n.up() || t >= nodeenv.Timers {
 		return w.reject("timeout", id)
 	}
 	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})
-	w.fireTimer(n, t)
-	return true
-}
-
-func (w *World) fireTimer(n *node, t TimerID) {
-	ref := w.forcings.put(forcing{cause: w.cause, life: n.life, timer: t})
-	w.queue.push(w.now, queuedForce.of(uint16(n.id), ref))
+	return w.order(id, order{kind: EventTimer, timer: t})
 }
 
 // SetTimeouts delivers new timeouts to a process at the current time. They do not survive a crash. It returns false if
@@ -87,7 +82,7 @@ func can[T any](w *World, id raftdef.NodeID) bool {
 }
 
 func (w *World) order(id raftdef.NodeID, o order) bool {
-	o.life, o.cause, o.request = w.node(id).life, w.cause, w.request()
+	o.epoch, o.cause, o.request = w.node(id).epoch, w.cause, w.request()
 	w.queue.push(w.now, queuedOrder.of(uint16(id), w.orders.put(o)))
 	return true
 }
@@ -101,15 +96,15 @@ func (w *World) dropOrder(ref uint32) {
 func (w *World) obey(e queued) {
 	n := w.nodes[e.id()-1]
 	o := *w.orders.at(e.ref())
-	if o.life != n.life {
-		w.dropOrder(e.ref())
-		return
-	}
-	if n.suspended() {
-		n.held = append(n.held, e)
+	if !n.admit(e, o.epoch) {
 		return
 	}
 	w.dropOrder(e.ref())
+	if o.kind == EventTimer {
+		n.StopTimer(o.timer)
+		w.fire(n, e.at, o.timer, o.cause, true)
+		return
+	}
 	w.beginOrder(e.at, n, &o)
 	w.running = n.id
 	switch o.kind {
@@ -132,7 +127,6 @@ func (w *World) obey(e queued) {
 	case EventCompact:
 		o.request.Answer(n.id, n.process.(Compactable).Compact())
 	}
-	w.running = raftdef.None
 	w.after(n)
 }
 

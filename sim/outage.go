@@ -14,7 +14,7 @@ import (
 // not exist. It cancels a pending restart from [Disk].Crashes.
 func (w *World) Crash(id raftdef.NodeID) bool {
 	n := w.node(id)
-	if n == nil || n.boots == 0 && !n.booting {
+	if n == nil || n.boots == 0 && n.state == down {
 		return w.reject("crash", id)
 	}
 	f, _ := w.claim("crash", &Event{Kind: EventCrash, Node: id})
@@ -27,7 +27,7 @@ func (w *World) Crash(id raftdef.NodeID) bool {
 func (w *World) crash(n *node) bool {
 	returns := n.disk.restarts
 	n.disk.restarts = false
-	if n.process == nil && !n.booting {
+	if !n.up() && n.state != scheduled {
 		return returns
 	}
 	w.end(n, (*disk).crash)
@@ -37,7 +37,7 @@ func (w *World) crash(n *node) bool {
 // Restart schedules a boot of a stopped node at the current time, and ends the faults that keep it down. It
 // returns false if the node is up, is already scheduled to boot, or does not exist.
 func (w *World) Restart(id raftdef.NodeID) bool {
-	if n := w.node(id); n != nil && n.process == nil {
+	if n := w.node(id); n != nil && !n.up() {
 		w.faults.Restarted(id)
 	}
 	return w.Revive(id)
@@ -47,7 +47,7 @@ func (w *World) Restart(id raftdef.NodeID) bool {
 // the node boots when the last such fault ends.
 func (w *World) Revive(id raftdef.NodeID) bool {
 	n := w.node(id)
-	if n == nil || n.process != nil || n.booting || w.faults.Defer(id, fault.Down) {
+	if n == nil || n.state != down || w.faults.Defer(id, fault.Down) {
 		return false
 	}
 	n.disk.restarts = false
@@ -59,7 +59,7 @@ func (w *World) Revive(id raftdef.NodeID) bool {
 // exist or has never booted.
 func (w *World) Wipe(id raftdef.NodeID) bool {
 	n := w.node(id)
-	if n == nil || n.boots == 0 && !n.booting {
+	if n == nil || n.boots == 0 && n.state == down {
 		return w.reject("wipe", id)
 	}
 	e := Event{Kind: EventWipe, Node: id}
@@ -82,11 +82,11 @@ func (w *World) Pause(id raftdef.NodeID) bool {
 	if n == nil {
 		return w.reject("pause", id)
 	}
-	if acting, _ := w.faults.Acting(); n.process == nil && (acting == nil || !acting.Bounded) {
+	if acting, _ := w.faults.Acting(); !n.up() && (acting == nil || !acting.Bounded) {
 		return w.reject("pause", id) // only a pause with a planned end applies to a later boot
 	}
 	f, _ := w.claim("pause", &Event{Kind: EventPause, Node: id})
-	pauses := n.process != nil && !n.paused
+	pauses := n.up() && !n.is(paused)
 	if pauses {
 		w.pause(n)
 	}
@@ -97,21 +97,19 @@ func (w *World) Pause(id raftdef.NodeID) bool {
 func (w *World) pause(n *node) {
 	w.mark(Event{Kind: EventPause, Node: n.id})
 	w.counters.Pauses++
-	n.paused = true
-	n.reportSuspension()
+	n.suspend(n.suspendedBy | paused)
 }
 
 // Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
 // the node is not paused.
 func (w *World) Resume(id raftdef.NodeID) bool {
 	n := w.node(id)
-	if n == nil || !n.paused {
+	if n == nil || !n.is(paused) {
 		return false
 	}
 	w.faults.Resumed(id)
 	w.mark(Event{Kind: EventResume, Node: id})
-	n.paused = false
-	n.reportSuspension()
+	n.suspend(n.suspendedBy &^ paused)
 	if p, ok := n.process.(interface{ ResumedAt(time.Duration) }); ok {
 		p.ResumedAt(w.now)
 	}

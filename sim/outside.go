@@ -11,7 +11,7 @@ import (
 // is down or the simulation has stopped, and panics if called during an event.
 func (w *World) Enter(id raftdef.NodeID, f func()) bool {
 	n := w.node(id)
-	if w.stopped || n == nil || n.process == nil {
+	if w.stopped || n == nil || !n.up() {
 		return false
 	}
 	w.enter()
@@ -24,7 +24,6 @@ func (w *World) Enter(id raftdef.NodeID, f func()) bool {
 	}
 	w.running = id
 	f()
-	w.running = raftdef.None
 	w.after(n)
 	return true
 }

@@ -34,7 +34,6 @@ const (
 	// queuedArrived is a message that waited for its paused node.
 	queuedArrived
 	queuedTimer
-	queuedForce
 	queuedSync
 	queuedRequest
 	queuedAnswer

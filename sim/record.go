@@ -98,12 +98,3 @@ func (n *node) reportPace(p fault.Pace) {
 	p.Node = n.id
 	fault.ReportPace(&n.world.faults, p)
 }
-
-// reportSuspension reports whether the node's inputs now have to wait.
-func (n *node) reportSuspension() {
-	change := fault.Runs
-	if n.suspended() {
-		change = fault.Waits
-	}
-	n.reportPace(fault.Pace{Change: change})
-}

@@ -45,7 +45,6 @@ type World struct {
 	syncs    slab[syncing]
 	scripts  slab[script]
 	orders   slab[order]
-	forcings slab[forcing]
 
 	counters Counters
 	hooks    Hooks
@@ -254,7 +253,7 @@ func (w *World) Up(id raftdef.NodeID) bool { return w.Process(id) != nil }
 // Paused reports whether a node is paused.
 func (w *World) Paused(id raftdef.NodeID) bool {
 	n := w.node(id)
-	return n != nil && n.paused
+	return n != nil && n.is(paused)
 }
 
 // Boots returns the number of a node's boot attempts.
