@@ -36,6 +36,8 @@ type EventID uint64
 // negative end counts as 0.
 type Range struct{ Min, Max time.Duration }
 
+func (r Range) normalized() Range { return Range{max(r.Min, 0), max(r.Min, r.Max, 0)} }
+
 // Certain is probability 1, in parts per million.
 const Certain = 1_000_000
 

@@ -11,13 +11,13 @@ import (
 // Element 0 applies to every client without a list. If it is nil too, that client is unaffected. The simulation retains
 // reached. ConfineClients returns false if no such cut is in force.
 func (w *World) ConfineClients(id CutID, reached [][]raftdef.NodeID) bool {
-	i := slices.IndexFunc(w.cuts, func(c *cut) bool { return c.id == id && !c.clients })
+	i := slices.IndexFunc(w.net.cuts, func(c *cut) bool { return c.id == id && !c.clients })
 	if i < 0 || len(reached) == 0 {
 		return false
 	}
-	c := w.cuts[i]
+	c := w.net.cuts[i]
 	if c.reached == nil {
-		w.clientCuts = append(w.clientCuts, c)
+		w.net.clientCuts = append(w.net.clientCuts, c)
 	}
 	c.reached = reached
 	return true
@@ -25,7 +25,7 @@ func (w *World) ConfineClients(id CutID, reached [][]raftdef.NodeID) bool {
 
 // Reaches reports whether no cut or partition drops a client's requests to a node, or their responses.
 func (w *World) Reaches(client ClientID, id raftdef.NodeID) bool {
-	return !slices.ContainsFunc(w.clientCuts, func(c *cut) bool {
+	return !slices.ContainsFunc(w.net.clientCuts, func(c *cut) bool {
 		return c.partsClient(client, raftdef.None, id) || c.partsClient(client, id, raftdef.None)
 	})
 }

@@ -15,7 +15,7 @@ func (w *World) begin(at time.Duration, what uint64, cause EventID) {
 }
 
 // beginVain makes an event of what comes up in vain: a message, say, for a node that is down.
-// What it was is mixed in by dropped.
+// What it was is mixed in by [network.drop].
 func (w *World) beginVain(at time.Duration) {
 	w.event++
 	w.cause = w.event
@@ -51,11 +51,12 @@ func (w *World) show() {
 
 // handle handles what the queue has brought up, which may prove to be no event.
 func (w *World) handle(e queued) {
+	if len(w.net.cuts) > 0 && e.inFlight() && !w.net.arrive(e) {
+		return
+	}
 	switch e.kind() {
-	case queuedMessage:
-		w.arrive(e)
-	case queuedArrived:
-		w.deliver(e, w.nodes[e.id()-1], w.packets.at(e.ref()))
+	case queuedMessage, queuedArrived:
+		w.deliver(e)
 	case queuedTimer:
 		n := w.nodes[e.id()-1]
 		a := &n.timers[e.ref()]
@@ -80,6 +81,30 @@ func (w *World) handle(e queued) {
 	case queuedIdle:
 		w.nodes[e.id()-1].becomeIdle(e)
 	}
+}
+
+// deliver hands a message that has arrived to a process.
+func (w *World) deliver(e queued) {
+	n, p := w.nodes[e.id()-1], w.net.packets.at(e.ref())
+	if n.busyFor != nil {
+		n.becomeBusy(e, p.message)
+	}
+	if !n.admit(e, n.epoch) {
+		return
+	}
+	w.begin(e.at, word(EventMessage, e.id(), uint16(p.from), uint32(p.size)), p.cause)
+	if w.hooks.Trace != nil {
+		w.tracePacket(EventMessage, p, 0)
+	}
+	w.counters.Delivered++
+	n.lastDelivery = p.copies == 1
+	if w.hooks.Received != nil {
+		w.hooks.Received(n.id, p.from, p.message)
+	}
+	w.running = n.id
+	n.process.Receive(p.from, p.message)
+	w.net.consume(e.ref())
+	w.after(n)
 }
 
 // fire calls a process because of a timer.

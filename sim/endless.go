@@ -71,23 +71,17 @@ func (w *World) storm() failure.Fields {
 
 // busiestSender names the most common sender and type among the messages in flight.
 func (w *World) busiestSender() string {
-	free := make([]bool, len(w.packets.items))
-	for _, i := range w.packets.free {
-		free[i] = true
-	}
 	type source struct {
 		name string
 		from raftdef.NodeID
 	}
 	counts := map[source]int{}
 	var top source
-	for i := range w.packets.items {
-		if p := &w.packets.items[i]; !free[i] {
-			s := source{p.message.Name(), raftdef.NodeID(p.from)}
-			counts[s]++
-			if counts[s] > counts[top] {
-				top = s
-			}
+	for p := range w.net.messages {
+		s := source{p.message.Name(), p.from}
+		counts[s]++
+		if counts[s] > counts[top] {
+			top = s
 		}
 	}
 	if len(counts) == 0 {
@@ -123,7 +117,11 @@ func (w *World) look() {
 	}
 	var kind *failure.Kind
 	var f failure.Fields
-	switch flying := len(w.packets.items) - len(w.packets.free); {
+	flying := 0
+	for range w.net.messages {
+		flying++
+	}
+	switch {
 	case w.event-p.since >= p.atOnce:
 		kind, f = failure.TimeStands, failure.Fields{Count: uint64(w.event - p.since), Bound: leastAdvance}
 	case flying >= p.underWay:

@@ -24,26 +24,32 @@ func (w *World) HoldIf(from, to raftdef.NodeID, match func(Message) bool) CutID 
 	return w.impede(cut{from: from, to: to, hold: true, match: match})
 }
 
+// Holding reports whether a hold keeps back all messages from one node to the other.
+func (w *World) Holding(from, to raftdef.NodeID) bool {
+	l := w.net.existingLink(from, to)
+	return l != nil && slices.ContainsFunc(l.cuts, func(c *cut) bool { return c.hold && !c.selective() })
+}
+
 // Held returns the total number of messages held from one node to another.
 func (w *World) Held(from, to raftdef.NodeID) uint64 {
-	if w.node(from) == nil || w.node(to) == nil || from == to {
-		return 0
+	if l := w.net.existingLink(from, to); l != nil {
+		return l.totalHeld
 	}
-	return w.between(from, to).held
+	return 0
 }
 
 // LoseHeld drops those messages held from one node to another for which match returns true. Call it within an event.
 func (w *World) LoseHeld(from, to raftdef.NodeID, match func(Message) bool) {
-	l := w.existingLink(from, to)
-	if l == nil || l.filter == nil {
+	l := w.net.existingLink(from, to)
+	if l == nil {
 		return
 	}
-	l.filter.kept = slices.DeleteFunc(l.filter.kept, func(e queued) bool {
-		lost := match(w.packets.at(e.ref()).message)
+	l.held = slices.DeleteFunc(l.held, func(e queued) bool {
+		lost := match(w.net.packets.at(e.ref()).message)
 		if lost {
 			w.counters.Lost++
 			w.recordOnce("loss", &Event{Kind: EventDrop, From: from, Node: to, Drop: DropLost})
-			w.dropPacket(e.ref(), to, DropLost)
+			w.net.drop(e.ref(), DropLost)
 		}
 		return lost
 	})
@@ -57,25 +63,25 @@ func (w *World) SendAs(from, to raftdef.NodeID, m Message) {
 }
 
 // hold queues an arriving message if a hold applies to it, and reports whether it did.
-func (w *World) hold(l *link, e queued, m Message) bool {
-	if l.filter == nil || !w.matches(l.filter, m, true) {
+func (net *network) hold(l *link, e queued, m Message) bool {
+	if !net.matches(l, m, true) {
 		return false
 	}
-	l.held++
-	w.counters.Held++
-	l.filter.kept = append(l.filter.kept, e)
+	l.totalHeld++
+	net.world.counters.Held++
+	l.held = append(l.held, e)
 	return true
 }
 
 // release schedules a link's queued messages for now, except those to which a hold still applies.
-func (w *World) release(f *filter) {
-	still := f.kept[:0]
-	for _, e := range f.kept {
-		if w.matches(f, w.packets.at(e.ref()).message, true) {
+func (net *network) release(l *link) {
+	still := l.held[:0]
+	for _, e := range l.held {
+		if net.matches(l, net.packets.at(e.ref()).message, true) {
 			still = append(still, e)
 			continue
 		}
-		w.queue.pushAgain(w.now, e.what)
+		net.world.queue.pushAgain(net.world.now, e.what)
 	}
-	f.kept = still
+	l.held = still
 }

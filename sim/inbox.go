@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"raftsim/raft/nodeenv"
-	"raftsim/raft/raftdef"
 )
 
 // This file lets a process model a loop that drains a queue of inputs before it acts on them.
@@ -43,9 +42,9 @@ func (n *node) NextInput() (m Message, timer, ok bool) {
 	}
 	switch e.kind() {
 	case queuedArrived:
-		return w.packets.at(e.ref()).message, false, true
+		return w.net.packets.at(e.ref()).message, false, true
 	case queuedRequest:
-		return nil, false, !w.cutsClient(w.requests.at(e.ref()).client, raftdef.None, n.id)
+		return nil, false, !w.net.cutOff(w.net.packets.at(e.ref()))
 	case queuedTimer:
 		a := &n.timers[nodeenv.TimerHeartbeat]
 		return nil, true, e.seq == a.seq && a.armed != never && a.armed <= e.at

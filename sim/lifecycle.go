@@ -59,10 +59,10 @@ func (l *lifeCycle) is(s suspension) bool { return l.suspendedBy&s != 0 }
 func (n *node) admit(e queued, epoch uint32) bool {
 	switch {
 	case !n.up() || epoch != n.epoch:
-		if k := e.kind(); k == queuedMessage || k == queuedArrived || k == queuedRequest {
+		if e.inFlight() || e.kind() == queuedArrived { // only the drop of a packet is an event
 			n.world.beginVain(e.at)
 		}
-		n.world.discard(n, e)
+		n.world.discard(e)
 	case n.state == running, n.suspendedBy == blocked && e.kind() == queuedSync:
 		return true
 	case e.kind() == queuedMessage: // it has left the network, so later cuts and holds do not apply
@@ -74,12 +74,10 @@ func (n *node) admit(e queued, epoch uint32) bool {
 }
 
 // discard frees an input that no process will handle.
-func (w *World) discard(n *node, e queued) {
+func (w *World) discard(e queued) {
 	switch e.kind() {
-	case queuedMessage, queuedArrived:
-		w.dropPacket(e.ref(), n.id, DropDown)
-	case queuedRequest:
-		w.dropRequest(e.ref(), n.id, DropDown)
+	case queuedMessage, queuedArrived, queuedRequest:
+		w.net.drop(e.ref(), DropDown)
 	case queuedSync:
 		w.syncs.at(e.ref()).file = nil
 		w.syncs.drop(e.ref())
@@ -236,7 +234,7 @@ func (w *World) takeDown(n *node, leave func(*disk)) {
 	n.epoch++
 	n.disarm()
 	for _, e := range n.held {
-		w.discard(n, e)
+		w.discard(e)
 	}
 	n.held = n.held[:0]
 	leave(&n.disk)

@@ -45,13 +45,13 @@ func (n *node) CarryOutside(number int, from, to raftdef.NodeID, size int) []tim
 		if from != raftdef.None {
 			o = ofAnswers.of(uint64(from), outsiderOwner(number))
 		}
-		return new(w.linkDraws.link(o, w.clientManner()))
+		return new(w.net.seeds.link(o, w.net.clientSettings))
 	}).(*link)
-	if l.spec != w.config.ClientLink {
-		l.renew(w.clientManner(), w.now)
-	} else if l.layers != nil || w.layeredClients != nil {
-		l.manner = w.clientManner()
+	if l.spec != w.net.clientSettings.spec {
+		l.renew(w.net.clientSettings, w.now)
+	} else {
+		l.linkSettings = w.net.clientSettings
 	}
-	copies, at, again := l.carry(w, size, nil)
+	copies, at, again := w.net.transmit(l, &packet{size: size})
 	return []time.Duration{at, again}[:copies]
 }

@@ -57,6 +57,33 @@ func (n *node) SetTimer(t TimerID, at time.Duration) {
 // StopTimer implements [Env]. It panics when t is no timer a process may use.
 func (n *node) StopTimer(t TimerID) { n.timers[t].armed = never }
 
+// Exists says whether there is a node of that name, running or not.
+func (n *node) Exists(id raftdef.NodeID) bool { return id-1 < raftdef.NodeID(len(n.world.nodes)) }
+
+// Send implements [Env].
+func (n *node) Send(to raftdef.NodeID, m Message) {
+	w := n.world
+	size := m.Size()
+	w.counters.Messages++
+	w.counters.Bytes += uint64(size)
+	if w.hooks.Sent != nil {
+		caller := w.running
+		w.running = raftdef.None
+		w.hooks.Sent(n.id, to, m)
+		w.running = caller
+	}
+	ref, p := w.net.newPacket(queuedMessage, route{from: n.id, to: to}, size)
+	p.message = m
+	if !n.Exists(to) || to == n.id {
+		w.net.drop(ref, DropNowhere)
+		return
+	}
+	w.net.send(ref, p)
+}
+
+// LastDelivery reports, during Receive, whether the network holds no duplicate of the message.
+func (n *node) LastDelivery() bool { return n.lastDelivery }
+
 // FS implements [Env].
 func (n *node) FS() wal.FS { return &n.disk }
 

@@ -27,16 +27,19 @@ func (e queued) kind() queuedKind { return queuedKind(e.what) }
 func (e queued) id() uint16       { return uint16(e.what >> 16) }
 func (e queued) ref() uint32      { return uint32(e.what >> 32) }
 
+// inFlight reports whether e is a packet that is still in the network. Those kinds come first.
+func (e queued) inFlight() bool { return e.kind() < queuedArrived }
+
 type queuedKind uint8
 
 const (
 	queuedMessage queuedKind = iota
+	queuedRequest
+	queuedAnswer
 	// queuedArrived is a message that waited for its paused node.
 	queuedArrived
 	queuedTimer
 	queuedSync
-	queuedRequest
-	queuedAnswer
 	queuedWake
 	queuedBoot
 	queuedScript

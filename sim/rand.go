@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math/bits"
+	"time"
 
 	//lint:ignore SA1019 Its streams are part of the promise: a seed gives the same run for good.
 	"golang.org/x/exp/rand"
@@ -63,8 +64,15 @@ func (s *stream) below(n uint64) uint64 {
 	return hi
 }
 
+// within draws a duration from a normalized range.
+func (s *stream) within(r Range) time.Duration {
+	return r.Min + time.Duration(s.below(uint64(r.Max-r.Min)+1))
+}
+
 // happens draws whether a thing of some chance happens; see threshold.
-func (s *stream) happens(threshold uint64) bool { return s.source.Uint64()>>32 >= threshold }
+func (s *stream) happens(threshold uint64) bool {
+	return threshold != impossible && s.source.Uint64()>>32 >= threshold
+}
 
 // impossible is the threshold of what has no chance: no draw reaches it, and none is needed.
 const impossible = 1 << 32

@@ -4,7 +4,7 @@ package sim
 // of messages in flight, are unchanged.
 func (w *World) Redraw(number uint64) {
 	w.config.Seed = scramble(w.config.Seed ^ scramble(number))
-	w.linkDraws = newLinkDraws(w.config.Seed)
+	w.net.seeds = newLinkSeeds(w.config.Seed)
 	w.streams.redraw(w.config.Seed)
 	for _, n := range w.nodes {
 		n.streams.redraw(w.config.Seed)
@@ -12,15 +12,12 @@ func (w *World) Redraw(number uint64) {
 	}
 	for _, h := range w.hosts {
 		h.streams.redraw(w.config.Seed)
-		for _, l := range h.links {
-			if l != nil {
-				l.up.redraw(w.config.Seed)
-				l.down.redraw(w.config.Seed)
-			}
-		}
 	}
-	for i := range w.links {
-		w.links[i].redraw(w.config.Seed)
+	for _, l := range w.net.clientLinks {
+		l.redraw(w.config.Seed)
+	}
+	for i := range w.net.nodeLinks {
+		w.net.nodeLinks[i].redraw(w.config.Seed)
 	}
 }
 
@@ -31,11 +28,5 @@ func (s *streams) redraw(seed uint64) {
 	s.seed = seed
 	for i := range s.list {
 		s.list[i].stream.redraw(seed)
-	}
-}
-
-func (l *link) redraw(seed uint64) {
-	for _, s := range [...]*stream{&l.latency, &l.loss, &l.duplicate, &l.reorder, &l.tail} {
-		s.redraw(seed)
 	}
 }

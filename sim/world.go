@@ -30,37 +30,21 @@ type World struct {
 	// inside is true while an event is handled.
 	inside bool
 	nodes  []*node
-	links  []link
-	stride int
-	// cuts lists the cuts, partitions and holds in force by ID. clientCuts has those between clients and nodes, and
-	// partitions the partitions.
-	cuts, clientCuts, partitions []*cut
-	// matched has an element for each [CutID] issued; see [World.Matched].
-	matched []bool
+	hosts  []*host
+	net    network
 
-	packets  slab[packet]
-	hosts    []*host
-	requests slab[request]
-	answers  slab[answer]
-	syncs    slab[syncing]
-	scripts  slab[script]
-	orders   slab[order]
+	syncs   slab[syncing]
+	scripts slab[script]
+	orders  slab[order]
 
 	counters Counters
 	hooks    Hooks
 	config   Config
-	// latest is how links were last set.
-	latest *manner
-	// layeredClients is the manner of the client links if they have layers, and otherwise nil.
-	layeredClients *manner
-	// baseClientLink is the initial value of config.ClientLink.
-	baseClientLink Link
-	linkDraws      linkDraws
-	streams        streams
-	failure        *Failure
-	patience       patience
-	traced         Event
-	queue          queue
+	streams  streams
+	failure  *Failure
+	patience patience
+	traced   Event
+	queue    queue
 	// shared holds the values of [node.Shared].
 	shared map[any]any
 	// resource is the value of [World.Resource].
@@ -79,14 +63,18 @@ type script struct {
 // New returns an empty simulation at time 0.
 func New(c Config) *World {
 	w := &World{
-		config:    c,
-		hooks:     c.Hooks,
-		streams:   streams{seed: c.Seed, owner: ofWorld},
-		linkDraws: newLinkDraws(c.Seed),
-		print:     fingerprint(scramble(c.Seed)),
-		patience:  patience{atOnce: mostAtOnce, underWay: mostUnderWay},
+		config:   c,
+		hooks:    c.Hooks,
+		streams:  streams{seed: c.Seed, owner: ofWorld},
+		print:    fingerprint(scramble(c.Seed)),
+		patience: patience{atOnce: mostAtOnce, underWay: mostUnderWay},
 	}
-	w.queue.seq, w.baseClientLink = firstSeq, c.ClientLink
+	w.queue.seq = firstSeq
+	w.net = network{world: w, seeds: newLinkSeeds(c.Seed)}
+	w.net.clientSettings = w.net.settings(c.ClientLink)
+	if c.Name == nil {
+		w.config.Name = Message.Name
+	}
 	w.faults.Now = func() fault.Moment {
 		return fault.Moment{At: w.now, Event: uint64(w.event), Between: !w.inside}
 	}
@@ -114,7 +102,7 @@ func (w *World) AddAbsent(boot Boot) raftdef.NodeID {
 	n.disk.init(n, w.config.Disk)
 	n.disarm()
 	w.nodes = append(w.nodes, n)
-	w.growLinks()
+	w.net.addNode(id, w.config.Link)
 	return id
 }
 
@@ -155,8 +143,8 @@ func (w *World) RunUntil(t time.Duration) {
 		if !ok {
 			break
 		}
-		if e.kind() == queuedMessage && len(w.cuts) == 0 { // most events; this saves two calls and an indirect jump
-			w.deliver(e, w.nodes[e.id()-1], w.packets.at(e.ref()))
+		if e.kind() == queuedMessage && len(w.net.cuts) == 0 { // a fast path; BenchmarkIdle3 shows its gain
+			w.deliver(e)
 		} else {
 			w.handle(e)
 		}

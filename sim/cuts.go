@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/fault"
 	"raftsim/raft/raftdef"
@@ -30,6 +31,8 @@ type cut struct {
 	// fault is the entry of the record that the cut belongs to.
 	fault *fault.Fault
 }
+
+func (c *cut) selective() bool { return c.names != "" || c.match != nil }
 
 func (c *cut) parts(from, to raftdef.NodeID) bool {
 	switch {
@@ -71,7 +74,7 @@ func (w *World) Partition(groups [][]raftdef.NodeID) CutID {
 	for _, group := range groups {
 		c.fault.Groups = append(c.fault.Groups, slices.Clone(group))
 	}
-	return w.sever(c)
+	return w.net.addCut(&c)
 }
 
 // Cut blocks messages from one node to another, including those in flight. The reverse direction is unaffected. Cuts of
@@ -91,51 +94,84 @@ func (w *World) CutClients(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to, clients: true})
 }
 
+// Connected reports whether no cut or partition blocks the link. It ignores whether the nodes are up.
+func (w *World) Connected(from, to raftdef.NodeID) bool {
+	l := w.net.existingLink(from, to)
+	return l != nil && !slices.ContainsFunc(l.cuts, func(c *cut) bool { return !c.hold && !c.selective() })
+}
+
 // Impeded reports whether a partition, cut or hold affects any message from one node to another. [raftdef.None] stands
 // for the clients.
 func (w *World) Impeded(from, to raftdef.NodeID) bool {
 	if from == raftdef.None || to == raftdef.None {
-		return slices.ContainsFunc(w.clientCuts, func(c *cut) bool { return c.partsAnyClient(from, to) })
+		return slices.ContainsFunc(w.net.clientCuts, func(c *cut) bool { return c.partsAnyClient(from, to) })
 	}
-	l := w.existingLink(from, to)
-	return l != nil && (l.severed != 0 || l.filter != nil)
+	l := w.net.existingLink(from, to)
+	return l != nil && len(l.cuts) > 0
 }
 
 // Intercept is like [World.Impeded], for a caller that carries a packet itself and drops it if the result is true. The
 // link's cuts and holds then count as [World.Matched].
 func (w *World) Intercept(from, to raftdef.NodeID) bool {
 	if from == raftdef.None || to == raftdef.None {
-		return w.cutsClient(0, from, to)
+		return w.net.cutsClient(route{from: from, to: to})
 	}
-	if l := w.existingLink(from, to); l != nil && l.filter != nil {
-		for _, c := range l.filter.cuts {
-			if c.names == "" && c.match == nil { // the packet is none of the messages that a cut can select
-				w.hit(c)
-			}
-		}
+	if l := w.net.existingLink(from, to); l != nil {
+		w.net.matches(l, nil, true)
+		w.net.matches(l, nil, false)
 	}
-	w.hitPartitions(from, to)
 	return w.Impeded(from, to)
 }
 
 // Matched reports whether a cut or hold has applied to any message, even if it has been undone since. It is false for
 // a partition of nodes alone.
-func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
-
-// cutsClient reports whether a cut separates a client, whose end is raftdef.None, from a node. It marks all that do.
-// Every request and response passes here, so it must stay small enough to be inlined.
-func (w *World) cutsClient(client ClientID, from, to raftdef.NodeID) bool {
-	return len(w.clientCuts) > 0 && w.markClientCuts(client, from, to)
+func (w *World) Matched(id CutID) bool {
+	return id-1 < CutID(len(w.net.matched)) && w.net.matched[id-1]
 }
 
-func (w *World) markClientCuts(client ClientID, from, to raftdef.NodeID) (found bool) {
-	for _, c := range w.clientCuts {
-		if c.partsClient(client, from, to) {
-			w.hit(c)
+// cutOff reports whether a cut or partition drops a packet. It credits all that do.
+func (net *network) cutOff(p *packet) bool {
+	if p.client != 0 {
+		return net.cutsClient(p.route)
+	}
+	return net.matches(net.between(p.from, p.to), p.message, false)
+}
+
+func (net *network) cutsClient(r route) (found bool) {
+	for _, c := range net.clientCuts {
+		if c.partsClient(r.client, r.from, r.to) {
+			net.matched[c.id-1], found = true, true
+			c.fault.Effects++
+		}
+	}
+	return found
+}
+
+// matches reports whether one of a link's holds, or else of its cuts, applies to a message. It credits all that do.
+// A selective one never applies to a nil message.
+func (net *network) matches(l *link, m Message, hold bool) (found bool) {
+	for _, c := range l.cuts {
+		if c.hold == hold && net.named(m, c.names) && (c.match == nil || m != nil && c.match(m)) {
+			net.matched[c.id-1] = net.matched[c.id-1] || c.groups == nil
+			c.fault.Effects++
 			found = true
 		}
 	}
 	return found
+}
+
+// named reports whether a message, which may be nil, has one of the space-separated names. "" matches everything.
+func (net *network) named(m Message, names string) bool {
+	if names == "" || m == nil {
+		return names == ""
+	}
+	name := net.world.config.Name(m)
+	for one := range strings.FieldsSeq(names) {
+		if one == name {
+			return true
+		}
+	}
+	return false
 }
 
 // mixText adds a text to the fingerprint.
@@ -147,29 +183,29 @@ func (w *World) mixText(text string) {
 
 // Undo undoes one partition, cut or hold. It returns false when it has been undone already.
 func (w *World) Undo(id CutID) bool {
-	i, found := slices.BinarySearchFunc(w.cuts, id, func(c *cut, id CutID) int { return cmp.Compare(c.id, id) })
+	i, found := slices.BinarySearchFunc(w.net.cuts, id, func(c *cut, id CutID) int { return cmp.Compare(c.id, id) })
 	if !found {
 		return false
 	}
-	c := w.cuts[i]
+	c := w.net.cuts[i]
 	kind := EventMend
 	if c.hold {
 		kind = EventRelease
 	}
 	w.mark(Event{Kind: kind, From: c.from, Node: c.to})
-	w.unsever(i)
+	w.net.removeCut(i)
 	return true
 }
 
 // Mend undoes every cut from one node to another; partitions stay. It returns false when there is none.
 func (w *World) Mend(from, to raftdef.NodeID) bool {
 	mended := false
-	for i := len(w.cuts) - 1; i >= 0; i-- {
-		if c := w.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
+	for i := len(w.net.cuts) - 1; i >= 0; i-- {
+		if c := w.net.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
 			if !mended {
 				w.mark(Event{Kind: EventMend, From: from, Node: to})
 			}
-			w.unsever(i)
+			w.net.removeCut(i)
 			mended = true
 		}
 	}
@@ -178,13 +214,13 @@ func (w *World) Mend(from, to raftdef.NodeID) bool {
 
 // Heal undoes every partition and every cut. It returns false when there is none.
 func (w *World) Heal() bool {
-	if !slices.ContainsFunc(w.cuts, func(c *cut) bool { return !c.hold }) {
+	if !slices.ContainsFunc(w.net.cuts, func(c *cut) bool { return !c.hold }) {
 		return false
 	}
 	w.mark(Event{Kind: EventHeal})
-	for i := len(w.cuts) - 1; i >= 0; i-- {
-		if !w.cuts[i].hold {
-			w.unsever(i)
+	for i := len(w.net.cuts) - 1; i >= 0; i-- {
+		if !w.net.cuts[i].hold {
+			w.net.removeCut(i)
 		}
 	}
 	return true
@@ -198,142 +234,64 @@ func (w *World) impede(c cut) CutID {
 	}
 	f, opened := w.claim(kind, &e)
 	if opened {
-		f.Selective = c.names != "" || c.match != nil
+		f.Selective = c.selective()
 	}
 	c.fault, f.Links = f, append(f.Links, fault.Link{From: c.from, To: c.to})
 	w.mark(e)
 	w.mixText(c.names)
-	return w.sever(c)
+	return w.net.addCut(&c)
 }
 
-// hit records that a cut or hold has applied to a message.
-func (w *World) hit(c *cut) {
-	w.matched[c.id-1] = true
-	c.fault.Effects++
-}
-
-// hitPartitions credits the partitions that separate two nodes with a dropped message.
-func (w *World) hitPartitions(from, to raftdef.NodeID) {
-	for _, c := range w.partitions {
-		if c.parts(from, to) {
-			c.fault.Effects++
-		}
-	}
-}
-
-func (w *World) sever(c cut) CutID {
-	w.faults.Attach(c.fault)
-	if c.groups != nil {
-		w.partitions = append(w.partitions, &c)
-	}
-	w.matched = append(w.matched, false)
-	c.id = CutID(len(w.matched))
-	w.cuts = append(w.cuts, &c)
+// addCut puts a cut, partition or hold into force.
+func (net *network) addCut(c *cut) CutID {
+	net.world.faults.Attach(c.fault)
+	net.matched = append(net.matched, false)
+	c.id = CutID(len(net.matched))
+	net.cuts = append(net.cuts, c)
 	if c.clients {
-		w.clientCuts = append(w.clientCuts, &c)
+		net.clientCuts = append(net.clientCuts, c)
 	}
-	w.eachLink(&c, func(l *link) { l.attach(&c) })
+	net.eachLink(c, func(l *link) { l.cuts = append(l.cuts, c) })
 	return c.id
 }
 
-func (w *World) unsever(i int) {
-	c := w.cuts[i]
+// removeCut ends the cut at an index of cuts, and releases the messages that no other hold applies to.
+func (net *network) removeCut(i int) {
+	c := net.cuts[i]
 	if i == 0 { // cuts mostly end in the order in which they began
-		w.cuts = w.cuts[1:]
+		net.cuts = net.cuts[1:]
 	} else {
-		w.cuts = slices.Delete(w.cuts, i, i+1)
+		net.cuts = slices.Delete(net.cuts, i, i+1)
 	}
 	if c.clients || c.reached != nil {
-		w.clientCuts = without(w.clientCuts, c)
+		net.clientCuts = without(net.clientCuts, c)
 	}
-	if c.groups != nil {
-		w.partitions = without(w.partitions, c)
-	}
-	w.eachLink(c, func(l *link) { w.detach(l, c) })
-	w.faults.Detach(c.fault)
+	net.eachLink(c, func(l *link) {
+		l.cuts = without(l.cuts, c)
+		if c.hold {
+			net.release(l)
+		}
+	})
+	net.world.faults.Detach(c.fault)
+}
+
+func without(cuts []*cut, c *cut) []*cut {
+	return slices.DeleteFunc(cuts, func(other *cut) bool { return other == c })
 }
 
 // eachLink visits the links between nodes that a cut affects.
-func (w *World) eachLink(c *cut, visit func(*link)) {
+func (net *network) eachLink(c *cut, visit func(*link)) {
 	if c.groups == nil {
-		if l := w.existingLink(c.from, c.to); l != nil && !c.clients {
+		if l := net.existingLink(c.from, c.to); l != nil && !c.clients {
 			visit(l)
 		}
 		return
 	}
-	last := raftdef.NodeID(len(w.nodes))
+	last := raftdef.NodeID(len(net.world.nodes))
 	for from := raftdef.NodeID(1); from <= last; from++ {
 		for to := raftdef.NodeID(1); to <= last; to++ {
 			if c.parts(from, to) {
-				visit(w.between(from, to))
-			}
-		}
-	}
-}
-
-// severNewest applies a cut to the links of a node that has come after it.
-func (w *World) severNewest(c *cut) {
-	id := raftdef.NodeID(len(w.nodes))
-	for other := raftdef.NodeID(1); other < id; other++ {
-		if c.parts(other, id) {
-			w.between(other, id).attach(c)
-		}
-		if c.parts(id, other) {
-			w.between(id, other).attach(c)
-		}
-	}
-}
-
-// SetLink changes a link's settings for future messages. Messages in flight keep their arrival times and are not
-// overtaken. It returns false if the link does not exist.
-func (w *World) SetLink(from, to raftdef.NodeID, l Link) bool {
-	if w.node(from) == nil || w.node(to) == nil || from == to {
-		return w.reject(fault.Network, min(from, to))
-	}
-	e := Event{Kind: EventLink, From: from, Node: to, Link: l}
-	w.mark(e)
-	recordSetting(w, fault.Network, &e, w.Link(from, to), l, l != w.config.Link)
-	defer w.combine(fault.Network, &e)
-	w.between(from, to).renew(w.manner(l), w.now)
-	return true
-}
-
-// SetClientLink changes the settings of all current and future client links.
-func (w *World) SetClientLink(l Link) {
-	e := Event{Kind: EventLink, Link: l}
-	w.mark(e)
-	recordSetting(w, fault.Network, &e, w.config.ClientLink, l, l != w.baseClientLink)
-	defer w.combine(fault.Network, &e)
-	w.config.ClientLink, w.layeredClients = l, nil
-	m := w.manner(l)
-	w.eachClientLink(func(l *link) { l.renew(m, w.now) })
-}
-
-// LayerLink names the faults behind the latest settings of a link, or of the client links if both ends are
-// [raftdef.None]. The layers also decide the chances of the messages that they select, because a [Link] has only one
-// selection. The simulation retains them until the next settings.
-func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
-	if l := w.existingLink(from, to); l != nil {
-		l.manner = l.layered(layers)
-	} else if from == raftdef.None && to == raftdef.None {
-		w.layeredClients = w.manner(w.config.ClientLink).layered(layers)
-		w.eachClientLink(func(l *link) { l.manner = w.layeredClients })
-	}
-}
-
-func (w *World) clientManner() *manner {
-	if w.layeredClients != nil {
-		return w.layeredClients
-	}
-	return w.manner(w.config.ClientLink)
-}
-
-func (w *World) eachClientLink(visit func(*link)) {
-	for _, h := range w.hosts {
-		for _, to := range h.links {
-			if to != nil {
-				visit(&to.up)
-				visit(&to.down)
+				visit(net.between(from, to))
 			}
 		}
 	}

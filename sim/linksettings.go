@@ -1,0 +1,114 @@
+package sim
+
+import (
+	"raftsim/internal/fault"
+	"raftsim/raft/raftdef"
+)
+
+// linkSettings is a [Link] with the values derived from it. It is immutable, so equal links share it.
+type linkSettings struct {
+	spec Link
+	// delay is the normalized latency.
+	delay Range
+	// latencyOnly is set if nothing else applies to a packet, and selective if some have chances of their own.
+	latencyOnly, selective bool
+	usual, some            chances
+	// layers is nil unless [World.LayerLink] has set it.
+	layers *fault.Layers
+}
+
+// chances are thresholds of draws.
+type chances struct{ loss, duplicate, reorder uint64 }
+
+func (net *network) settings(spec Link) *linkSettings {
+	if some := &spec.Some; net.latest == nil || net.latest.spec != spec {
+		net.latest = &linkSettings{
+			spec:        spec,
+			delay:       spec.Latency.normalized(),
+			latencyOnly: spec == Link{Latency: spec.Latency},
+			selective:   *some != Some{},
+			usual:       chances{threshold(spec.Loss), threshold(spec.Duplicate), threshold(spec.Reorder)},
+			some:        chances{threshold(some.Loss), threshold(some.Duplicate), threshold(some.Reorder)},
+		}
+	}
+	return net.latest
+}
+
+// layered returns a copy with layers, or s itself if there are none.
+func (s *linkSettings) layered(layers *fault.Layers) *linkSettings {
+	if layers == nil {
+		return s
+	}
+	with := *s
+	with.layers, with.latencyOnly = layers, false
+	return &with
+}
+
+// chances returns the thresholds for a message. selects reports whether a selection includes it.
+func (s *linkSettings) chances(selects func(fault.Selection) bool) chances {
+	switch {
+	case !s.selective:
+	case s.layers != nil:
+		of := func(c fault.Chance) uint64 { return threshold(s.layers.PPM(c, selects)) }
+		return chances{of(fault.Loss), of(fault.Duplicate), of(fault.Reorder)}
+	case selects(fault.Selection{Above: s.spec.Some.Above, Names: s.spec.Some.Names}):
+		return s.some
+	}
+	return s.usual
+}
+
+// hit credits the faults that have made a chance happen to a message.
+func (s *linkSettings) hit(c fault.Chance, selects func(fault.Selection) bool) {
+	if s.layers != nil {
+		s.layers.Hit(c, selects)
+	}
+}
+
+// Link returns the settings of a link, ignoring cuts, or the zero value if it does not exist.
+func (w *World) Link(from, to raftdef.NodeID) Link {
+	if l := w.net.existingLink(from, to); l != nil {
+		return l.spec
+	}
+	return Link{}
+}
+
+// SetLink changes a link's settings for future messages. Messages in flight keep their arrival times and are not
+// overtaken. It returns false if the link does not exist.
+func (w *World) SetLink(from, to raftdef.NodeID, l Link) bool {
+	link := w.net.existingLink(from, to)
+	if link == nil {
+		return w.reject(fault.Network, min(from, to))
+	}
+	e := Event{Kind: EventLink, From: from, Node: to, Link: l}
+	w.mark(e)
+	recordSetting(w, fault.Network, &e, link.spec, l, l != w.config.Link)
+	defer w.combine(fault.Network, &e)
+	link.renew(w.net.settings(l), w.now)
+	return true
+}
+
+// SetClientLink changes the settings of all current and future client links.
+func (w *World) SetClientLink(l Link) {
+	e := Event{Kind: EventLink, Link: l}
+	w.mark(e)
+	recordSetting(w, fault.Network, &e, w.net.clientSettings.spec, l, l != w.config.ClientLink)
+	defer w.combine(fault.Network, &e)
+	w.net.clientSettings = w.net.settings(l)
+	for _, link := range w.net.clientLinks {
+		link.renew(w.net.clientSettings, w.now)
+	}
+}
+
+// LayerLink names the faults behind the latest settings of a link, or of the client links if both ends are
+// [raftdef.None]. The layers also decide the chances of the messages that they select, because a [Link] has only one
+// selection. The simulation retains them until the next settings.
+func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
+	if l := w.net.existingLink(from, to); l != nil {
+		l.linkSettings = l.layered(layers)
+	} else if from == raftdef.None && to == raftdef.None {
+		w.net.clientSettings = w.net.settings(w.net.clientSettings.spec).layered(layers)
+		for _, l := range w.net.clientLinks {
+			l.linkSettings = w.net.clientSettings
+		}
+	}
+}
