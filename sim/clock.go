@@ -125,7 +125,9 @@ func (n *node) setClock(c Clock, step time.Duration) {
 		k.plain = false
 	}
 	left, behind := n.left(n.heldUp), n.left(n.behind)+max(-step, 0)
-	k.base, k.since, k.drift = k.read(w.now)+c.Jump, w.now, c.Drift
+	if c.Drift != k.drift || c.Jump != 0 { // a new base is rounded, which would move the timers
+		k.base, k.since, k.drift = k.read(w.now)+c.Jump, w.now, c.Drift
+	}
 	n.holdUp(left)
 	n.behind = w.now + scaled(behind, million, uint64(million+c.Drift), true)
 	for t := range n.timers {

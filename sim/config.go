@@ -11,7 +11,7 @@ import (
 )
 
 // The interfaces between a process and the simulator are declared in raftsim/raft/nodeenv, so that a process need not
-// import sim.
+// import sim. The package comment lists the methods of Process, Env and Message.
 type (
 	Env            = nodeenv.Env
 	Process        = nodeenv.Process
@@ -43,16 +43,17 @@ const Certain = 1_000_000
 
 // Link configures one direction of a network link. Probabilities are in parts per million, up to [Certain].
 type Link struct {
-	// Latency is sampled for each message. Delivery is FIFO, except for reordered messages.
+	// Latency is sampled for each message. Delivery is FIFO, except as Duplicate, Reorder and [World.SetLink] say.
 	Latency Range
 	// Tail delays some messages beyond Latency.
 	Tail Tail
 	// Loss is the chance that a message is lost.
 	Loss uint32
-	// Duplicate is the chance that a second copy arrives, at or after the first.
+	// Duplicate is the chance that a second copy arrives, at or after the first. It takes no bandwidth, and later
+	// messages may overtake it.
 	Duplicate uint32
 	// Reorder is the probability that a message bypasses FIFO order. It is delayed by up to four times the link's
-	// maximum latency, or up to 1 ms if that is longer.
+	// maximum latency, or up to 1 ms if that is longer. It is overtaken only if another message follows that soon.
 	Reorder uint32
 	// Bandwidth is the link's capacity in bytes per second; excess messages queue. 0 means unlimited.
 	Bandwidth uint64

@@ -14,7 +14,8 @@ type Counters struct {
 	Held uint64
 	// Unreachable counts messages to a node that was down, did not exist, or was the sender.
 	Unreachable uint64
-	// Duplicated and Reordered count duplicated and reordered messages, including client traffic.
+	// Duplicated and Reordered count the messages that those chances of a [Link] have hit, including client traffic.
+	// A reordered message is delayed, but not necessarily overtaken.
 	Duplicated, Reordered uint64
 
 	// Requests and Answers count client requests and responses.

@@ -70,12 +70,16 @@ func (w *World) handle(e queued) {
 		w.serve(e)
 	case queuedAnswer:
 		w.answered(e)
+	case queuedOutside:
+		p := w.net.packets.at(e.ref())
+		w.script(e.at, script{p.body.deliver, p.cause})
+		w.net.consume(e.ref())
 	case queuedWake:
 		w.wake(e)
 	case queuedBoot:
 		w.boot(e)
 	case queuedScript:
-		w.script(e)
+		w.script(e.at, w.scripts.remove(e.ref()))
 	case queuedOrder:
 		w.obey(e)
 	case queuedIdle:
@@ -133,11 +137,8 @@ func (w *World) fire(n *node, at time.Duration, t TimerID, cause EventID, forced
 }
 
 // script runs a callback.
-func (w *World) script(e queued) {
-	s := *w.scripts.at(e.ref())
-	w.scripts.at(e.ref()).run = nil
-	w.scripts.drop(e.ref())
-	w.begin(e.at, word(EventScript, 0, 0, 0), s.cause)
+func (w *World) script(at time.Duration, s script) {
+	w.begin(at, word(EventScript, 0, 0, 0), s.cause)
 	if w.hooks.Trace != nil {
 		w.trace(EventScript, s.cause)
 		w.show()

@@ -81,7 +81,7 @@ func (net *network) release(l *link) {
 			still = append(still, e)
 			continue
 		}
-		net.world.queue.pushAgain(net.world.now, e.what)
+		net.world.queue.pushReleased(net.world.now, e.what)
 	}
 	l.held = still
 }

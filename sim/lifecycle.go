@@ -79,10 +79,9 @@ func (w *World) discard(e queued) {
 	case queuedMessage, queuedArrived, queuedRequest:
 		w.net.drop(e.ref(), DropDown)
 	case queuedSync:
-		w.syncs.at(e.ref()).file = nil
-		w.syncs.drop(e.ref())
+		w.syncs.remove(e.ref())
 	case queuedOrder:
-		w.dropOrder(e.ref())
+		w.orders.remove(e.ref())
 	}
 }
 

@@ -17,12 +17,22 @@ type link struct {
 	totalHeld uint64
 }
 
-// traffic is the state that earlier packets have left on a link.
+// traffic is the state that earlier packets have left on a link. A change of settings keeps it.
 type traffic struct {
 	// queueEnd is when the bandwidth queue is empty, and lastArrival when the last packet in FIFO order arrives.
 	queueEnd, lastArrival time.Duration
+	// lastTail is the part of lastArrival that is due to a tail.
+	lastTail tailDelay
+	// timedBy is the settings on which these times rest. [network.adapt] converts them to new settings.
+	timedBy *linkSettings
 
 	latency, loss, duplicate, reorder, tail stream
+}
+
+// tailDelay is the extra delay of one packet. fault is nil if the tail is the link's own.
+type tailDelay struct {
+	delay time.Duration
+	fault *fault.Fault
 }
 
 // linkSeeds seeds the random streams of new links.
@@ -38,7 +48,7 @@ func newLinkSeeds(seed uint64) linkSeeds {
 func (s *linkSeeds) link(o owner, settings *linkSettings) link {
 	return link{linkSettings: settings, traffic: traffic{
 		latency: s.latency.stream(o), loss: s.loss.stream(o), duplicate: s.duplicate.stream(o),
-		reorder: s.reorder.stream(o), tail: s.tail.stream(o),
+		reorder: s.reorder.stream(o), tail: s.tail.stream(o), timedBy: settings,
 	}}
 }
 
@@ -64,39 +74,32 @@ func (l *link) drawLatency() time.Duration {
 	return l.latency.within(l.delay)
 }
 
-// tailDelay returns the extra delay of the next message, which is 0 unless it falls into one of the link's tails.
-func (l *link) tailDelay() (longest time.Duration) {
-	if l.layers == nil || len(l.layers.Tails) == 0 {
-		t := &l.spec.Tail
-		return l.drawTail(fault.Tail{PPM: t.Chance, Min: t.Delay.Min, Max: t.Delay.Max})
+// drawTail returns the extra delay of the next packet, which is 0 unless it falls into one of the link's tails.
+func (l *link) drawTail() (longest tailDelay) {
+	own := &l.spec.Tail
+	tails := []fault.Tail{{PPM: own.Chance, Min: own.Delay.Min, Max: own.Delay.Max}}
+	if l.layers != nil && len(l.layers.Tails) > 0 {
+		tails = l.layers.Tails
 	}
-	for _, t := range l.layers.Tails {
-		longest = max(longest, l.drawTail(t))
+	for _, t := range tails {
+		if !l.tail.happens(threshold(t.PPM)) {
+			continue
+		}
+		if t.Fault != nil {
+			t.Fault.Effects++
+		}
+		delay := l.tail.within(Range{t.Min, t.Max}.normalized())
+		if delay > longest.delay {
+			longest = tailDelay{delay, t.Fault}
+		}
 	}
 	return longest
 }
 
-func (l *link) drawTail(t fault.Tail) time.Duration {
-	if !l.tail.happens(threshold(t.PPM)) {
-		return 0
+// inOrder adds a tail to an arrival, and postpones it until the link's earlier packets have arrived.
+func (l *link) inOrder(at time.Duration, tail tailDelay) time.Duration {
+	if at+tail.delay > l.lastArrival {
+		l.lastArrival, l.lastTail = at+tail.delay, tail
 	}
-	if t.Fault != nil {
-		t.Fault.Effects++
-	}
-	return l.tail.within(Range{t.Min, t.Max}.normalized())
-}
-
-// inOrder postpones an arrival until the link's earlier packets have arrived.
-func (l *link) inOrder(at time.Duration) time.Duration {
-	l.lastArrival = max(at, l.lastArrival)
 	return l.lastArrival
-}
-
-// renew changes the settings. New packets do not wait for one that arrives later than their own latency allows.
-func (l *link) renew(s *linkSettings, now time.Duration) {
-	l.linkSettings = s
-	if l.lastArrival > now+l.delay.Max {
-		l.lastArrival = 0
-	}
-	l.queueEnd = min(l.queueEnd, now)
 }

@@ -24,6 +24,8 @@ type network struct {
 	// clientLinks lists the links of clients. They are created on first use, and all have clientSettings.
 	clientLinks    []*link
 	clientSettings *linkSettings
+	// outsiders holds the outside hosts, which are clients with IDs above MaxHosts.
+	outsiders map[ClientID]*host
 	// latest caches the result of [network.settings], since callers mostly set many links alike.
 	latest *linkSettings
 	seeds  linkSeeds
@@ -41,7 +43,8 @@ func (net *network) send(ref uint32, p *packet) {
 	}
 	w, l, what := net.world, net.link(&p.route), p.kind.of(uint16(p.to), ref)
 	if l.latencyOnly { // a fast path for transmit; BenchmarkIdle3 shows its gain
-		w.queue.push(l.inOrder(w.now+l.drawLatency()), what)
+		l.lastArrival = max(l.lastArrival, w.now+l.drawLatency())
+		w.queue.push(l.lastArrival, what)
 		return
 	}
 	copies, first, second := net.transmit(l, p)
@@ -69,16 +72,16 @@ func (net *network) transmit(l *link, p *packet) (copies uint8, first, second ti
 		return 0, 0, 0
 	}
 	if l.layers != nil {
-		fault.Credit(l.layers.Delays)
+		l.layers.Pass(selects)
 	}
 	departure := l.enqueue(net.world.now, p.size)
-	first = departure + l.drawLatency() + l.tailDelay()
+	first, tail := departure+l.drawLatency(), l.drawTail()
 	if l.reorder.happens(chance.reorder) {
 		counters.Reordered++
 		l.hit(fault.Reorder, selects)
-		first += l.reorder.within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
+		first += tail.delay + l.reorder.within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
 	} else {
-		first = l.inOrder(first)
+		first = l.inOrder(first, tail)
 	}
 	if l.duplicate.happens(chance.duplicate) {
 		counters.Duplicated++
@@ -96,7 +99,9 @@ func (net *network) arrive(e queued) bool {
 		return false
 	}
 	if net.cutOff(p) {
-		net.world.beginVain(e.at)
+		if p.kind != queuedOutside { // its drop is no event
+			net.world.beginVain(e.at)
+		}
 		net.drop(e.ref(), DropCut)
 		return false
 	}
@@ -108,7 +113,11 @@ func (net *network) link(r *route) *link {
 	if r.client == 0 {
 		return net.between(r.from, r.to)
 	}
-	links := net.clientPair(net.world.hosts[r.client-1], max(r.from, r.to))
+	h := net.world.host(r.client)
+	if h == nil {
+		h = net.outsiders[r.client]
+	}
+	links := net.clientPair(h, max(r.from, r.to))
 	if r.from == raftdef.None {
 		return &links.request
 	}

@@ -87,19 +87,13 @@ func (w *World) order(id raftdef.NodeID, o order) bool {
 	return true
 }
 
-func (w *World) dropOrder(ref uint32) {
-	*w.orders.at(ref) = order{}
-	w.orders.drop(ref)
-}
-
 // obey hands a process an order. What it says to it shows in what it does.
 func (w *World) obey(e queued) {
 	n := w.nodes[e.id()-1]
-	o := *w.orders.at(e.ref())
-	if !n.admit(e, o.epoch) {
+	if !n.admit(e, w.orders.at(e.ref()).epoch) {
 		return
 	}
-	w.dropOrder(e.ref())
+	o := w.orders.remove(e.ref())
 	if o.kind == EventTimer {
 		n.StopTimer(o.timer)
 		w.fire(n, e.at, o.timer, o.cause, true)

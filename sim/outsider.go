@@ -1,10 +1,6 @@
 package sim
 
-import (
-	"time"
-
-	"raftsim/raft/raftdef"
-)
+import "raftsim/raft/raftdef"
 
 // This file supports native hosts that are no node, such as proxies. As in native.go, callers reach the methods through
 // an interface assertion.
@@ -30,28 +26,14 @@ func (o outsider) Log(line string) {
 	}
 }
 
-// outsiderRoute identifies one direction between an outsider and a node, or between it and the other outsiders.
-type outsiderRoute struct {
-	number   int
-	from, to raftdef.NodeID
-}
-
-// CarryOutside returns the times at which the copies of a packet arrive, which a client link carries between the
-// numbered outsider and a node. [raftdef.None] stands for the outsider's end. It ignores cuts.
-func (n *node) CarryOutside(number int, from, to raftdef.NodeID, size int) []time.Duration {
-	w := n.world
-	l := n.Shared(outsiderRoute{number, from, to}, func() any {
-		o := ofRequests.of(outsiderOwner(number), uint64(to))
-		if from != raftdef.None {
-			o = ofAnswers.of(uint64(from), outsiderOwner(number))
-		}
-		return new(w.net.seeds.link(o, w.net.clientSettings))
-	}).(*link)
-	if l.spec != w.net.clientSettings.spec {
-		l.renew(w.net.clientSettings, w.now)
-	} else {
-		l.linkSettings = w.net.clientSettings
+// SendOutside sends a packet over a client link between the numbered outsider and a node, or another outsider.
+// [raftdef.None] stands for an outsider's end. Each copy that arrives calls deliver, as a callback of [World.At].
+func (n *node) SendOutside(number int, from, to raftdef.NodeID, size int, deliver func()) {
+	net, id := &n.world.net, ClientID(outsiderOwner(number))
+	if net.outsiders[id] == nil {
+		net.outsiders[id] = &host{id: id}
 	}
-	copies, at, again := w.net.transmit(l, &packet{size: size})
-	return []time.Duration{at, again}[:copies]
+	ref, p := net.newPacket(queuedOutside, route{from, to, id}, size)
+	p.body.deliver = deliver
+	net.send(ref, p)
 }

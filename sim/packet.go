@@ -28,6 +28,7 @@ type packet struct {
 type clientBody struct {
 	request  kv.Request
 	response Response
+	deliver  func()
 }
 
 // newPacket returns a packet that the caller must fill, and then send or drop. It may move the other packets, so
@@ -59,6 +60,10 @@ func (net *network) consume(ref uint32) {
 // drop counts, traces and frees a copy that does not arrive, as a part of the current event.
 func (net *network) drop(ref uint32, why Drop) {
 	w, p := net.world, net.packets.at(ref)
+	if p.kind == queuedOutside { // an [Event] cannot describe it
+		net.consume(ref)
+		return
+	}
 	switch why {
 	case DropCut:
 		w.counters.Cut++

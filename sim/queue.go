@@ -36,6 +36,8 @@ const (
 	queuedMessage queuedKind = iota
 	queuedRequest
 	queuedAnswer
+	// queuedOutside is a packet to or from an outside host; see [node.SendOutside].
+	queuedOutside
 	// queuedArrived is a message that waited for its paused node.
 	queuedArrived
 	queuedTimer
@@ -109,6 +111,22 @@ func (q *queue) pushAgain(at time.Duration, what queuedWhat) uint64 {
 	q.again++
 	q.place(at, q.again, what)
 	return q.again
+}
+
+// pushReleased is like pushAgain for a packet that a hold has kept. It comes after the events of pushAgain, which may
+// be earlier packets of its link that wait at the node.
+func (q *queue) pushReleased(at time.Duration, what queuedWhat) {
+	q.again++
+	q.place(at, firstSeq/2+q.again, what)
+}
+
+// reschedule gives every event a new time, which must not be in the past. Each keeps its seq.
+func (q *queue) reschedule(when func(queued) time.Duration) {
+	old := *q
+	*q = queue{seq: old.seq, again: old.again, now: old.now}
+	for e, ok := old.pop(math.MaxInt64); ok; e, ok = old.pop(math.MaxInt64) {
+		q.place(when(e), e.seq, e.what)
+	}
 }
 
 // place puts an event where it belongs.

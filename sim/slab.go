@@ -38,3 +38,10 @@ func (s *slab[T]) at(i uint32) *T { return &s.items[i] }
 
 // drop frees a place. What is there stays readable until the next take.
 func (s *slab[T]) drop(i uint32) { s.free = append(s.free, i) }
+
+// remove frees and clears a place, and returns its value.
+func (s *slab[T]) remove(i uint32) (v T) {
+	v, s.items[i] = s.items[i], v
+	s.drop(i)
+	return v
+}

@@ -70,7 +70,7 @@ func New(c Config) *World {
 		patience: patience{atOnce: mostAtOnce, underWay: mostUnderWay},
 	}
 	w.queue.seq = firstSeq
-	w.net = network{world: w, seeds: newLinkSeeds(c.Seed)}
+	w.net = network{world: w, seeds: newLinkSeeds(c.Seed), outsiders: map[ClientID]*host{}}
 	w.net.clientSettings = w.net.settings(c.ClientLink)
 	if c.Name == nil {
 		w.config.Name = Message.Name

@@ -41,6 +41,9 @@ type Layers struct {
 	Delays []*Fault
 	// Tails lists the extra delays. If there are any, they take the place of the link's own.
 	Tails []Tail
+	// Milder lists the shares that have replaced a higher one. They act on the messages that they spare. A fault that
+	// has had an effect is left out, so that the list does not grow with each new setting.
+	Milder []Share
 }
 
 // Tail is an extra delay between Min and Max, for a share of the messages in parts per million.
@@ -55,6 +58,10 @@ const Masked = "a harsher fault applied at the same time"
 
 // Set adds the newest value of a chance.
 func (l *Layers) Set(c Chance, s Share) {
+	lowers := func(old Share) bool { return s.PPM < old.PPM && s.replaces(&old) }
+	if s.Fault != nil && s.Fault.Effects == 0 && slices.ContainsFunc(l.Shares[c], lowers) {
+		l.Milder = append(l.Milder, s)
+	}
 	l.Shares[c] = slices.DeleteFunc(l.Shares[c], func(old Share) bool {
 		return old.Selection == s.Selection && s.replaces(&old) // the list must not grow with each new setting
 	})
@@ -108,6 +115,16 @@ func (l *Layers) Hit(c Chance, selects func(Selection) bool) {
 			s.Fault.Futile = Masked
 		}
 	})
+}
+
+// Pass counts a message that was not lost as an effect of the delays, and of the milder shares that select it.
+func (l *Layers) Pass(selects func(Selection) bool) {
+	Credit(l.Delays)
+	for _, s := range l.Milder {
+		if selects(s.Selection) {
+			s.Fault.Effects++
+		}
+	}
 }
 
 // Credit counts an effect of each of some faults.

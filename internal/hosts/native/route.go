@@ -78,23 +78,17 @@ func (h *Host) sendToService(p *kernel.Packet) {
 
 // carry sends a packet over a link of the numbered service. receiver returns the latest boot of the destination.
 func (h *Host) carry(p *kernel.Packet, number int, to raftdef.NodeID, receiver func() *Host) {
-	w := h.Env.World()
-	if w.Intercept(h.ID, to) {
-		return
-	}
-	for _, at := range h.Env.CarryOutside(number, h.ID, to, p.Size()) {
-		w.At(at, func() {
-			switch r := receiver(); {
-			case r == nil || r.closed || w.Intercept(h.ID, to):
-			case r.IsService():
-				r.group.deliver(p)
-			default:
-				if len(p.Data) > 0 { // most likely a request, which accounts for the work that follows
-					h.simulation.serviceRequests++
-					r.Kernel.CreditRequest()
-				}
-				r.group.post(p)
+	h.Env.SendOutside(number, h.ID, to, p.Size(), func() {
+		switch r := receiver(); {
+		case r == nil || r.closed:
+		case r.IsService():
+			r.group.deliver(p)
+		default:
+			if len(p.Data) > 0 { // most likely a request, which accounts for the work that follows
+				h.simulation.serviceRequests++
+				r.Kernel.CreditRequest()
 			}
-		})
-	}
+			r.group.post(p)
+		}
+	})
 }

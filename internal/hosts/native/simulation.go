@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/assertion"
@@ -30,7 +29,7 @@ type Env interface {
 	Shared(key any, create func() any) any
 	Wipes() int
 	Outsider(number int) sim.Env
-	CarryOutside(number int, from, to raftdef.NodeID, size int) []time.Duration
+	SendOutside(number int, from, to raftdef.NodeID, size int, deliver func())
 }
 
 // simulation is the state that all native nodes of one run share. The world closes it.
