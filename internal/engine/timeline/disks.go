@@ -94,9 +94,17 @@ func (t *timeline) mendDisks(e *entry) {
 	})
 	t.setDisks(e)
 	t.endStall(e)
-	for _, id := range improved {
-		if t.p.World.GaveUp(id) != nil {
+	for _, id := range e.nodes {
+		switch {
+		case t.p.World.GaveUp(id) == nil:
+		case slices.Contains(improved, id):
 			t.p.World.Revive(id)
+		case e.fault.Effects > 0: // the entries with the same errors now keep the node down, which is their effect
+			for other, a := range settingsOf[script.SetDisk](t, id) {
+				if diskErrors(a)&diskErrors(e.Action.(script.SetDisk)) != 0 {
+					other.fault.Effects++
+				}
+			}
 		}
 	}
 }

@@ -109,6 +109,9 @@ func (b *linkBuilder) addEntry(e *entry, c *script.NetworkChange, base *sim.Link
 		if replaces {
 			b.layers.Tails = nil
 		}
+		if e.fault.Effects == 0 && combined.Chance < b.link.Tail.Chance {
+			b.layers.Milder = append(b.layers.Milder, fault.Share{Fault: &e.fault})
+		}
 		b.link.Tail = combined
 		b.layers.Tails = append(b.layers.Tails, fault.Tail{
 			Fault: &e.fault, PPM: next.Chance, Min: next.Delay.Min, Max: next.Delay.Max,
