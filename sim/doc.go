@@ -4,10 +4,47 @@
 //
 // # Usage
 //
-// Create a simulation with [New], add nodes with [World.AddNode] and clients with [World.AddHost], then call
-// [World.RunUntil] or [World.Step]. A node implements [Process] and is started by a [Boot]; raftsim/raft/replica is an
-// example. Inject faults by calling World methods between events or from a [World.At] callback. Observe the run with
-// [Hooks].
+// Implement [Process] and [Message]. Create a simulation with [New], add nodes with [World.AddNode], and call
+// [World.RunUntil] or [World.Step]. Nodes are numbered from 1. A node's [Boot] function runs at every start:
+//
+//	w := sim.New(sim.Config{Seed: 1, Link: sim.Link{Latency: sim.Range{Max: time.Millisecond}}})
+//	w.AddNode(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
+//		env.SetTimer(0, env.Now())
+//		return &peer{env: env}, nil
+//	})
+//	w.At(time.Second, func() { w.Crash(1) })
+//	w.RunUntil(time.Minute) // then check w.Failure()
+//
+// Inject faults between events or from a [World.At] callback: [World.Crash], [World.Restart], [World.Pause],
+// [World.Partition], [World.SetLink] and others. Add clients with [World.AddHost], and observe the run with [Hooks].
+//
+// # Processes
+//
+// Packages raftdef, wal and kv are in raftsim/raft. A [Process] has these methods, which must not block:
+//
+//	Receive(from raftdef.NodeID, m Message)  // must not modify or retain m
+//	Timer(t TimerID)
+//	Synced(t wal.SyncTicket, err error)      // empty if the process has no files
+//	Request(client ClientID, r *kv.Request)  // empty if there are no clients
+//
+// It acts through its [Env]:
+//
+//	Now() time.Duration                      // the node's own clock
+//	Send(to raftdef.NodeID, m Message)       // a message to oneself or to an unknown node is dropped
+//	SetTimer(t TimerID, at time.Duration)    // t is 0 to 3; it fires once, when Now reaches at
+//	StopTimer(t TimerID)
+//	FS() wal.FS                              // the disk, which can be read only during Boot
+//	Draw(purpose string, n uint64) uint64    // a random number in [0,n)
+//	Answer(client ClientID, r *Response)
+//	Logging() bool
+//	Log(line string)
+//	Halt(err error)                          // stops the process after a fatal error
+//
+// A [Message] has:
+//
+//	Name() string                            // for traces and selective faults
+//	Size() int                               // in bytes, for the bandwidth
+//	Release()                                // called when no copy is left; may be empty
 //
 // # Determinism
 //
@@ -21,4 +58,11 @@
 // A message may arrive late, twice or never. A crash may keep, lose or tear unsynced data and directory changes, but
 // never synced ones. A random draw of 0 always selects the fault-free choice. A panic in a process is recovered, ends
 // the simulation and is reported by [World.Failure].
+//
+// # Reading order
+//
+//  1. world.go and dispatch.go: the event loop. process.go and host.go: nodes and clients.
+//  2. lifecycle.go: a node's states, and which inputs it drops, holds or handles. outage.go: crashes and pauses.
+//  3. network.go: the path of a packet. link.go, cuts.go and hold.go: its steps. linkchange.go: new settings.
+//  4. disk.go, crash.go and clock.go: a node's other resources.
 package sim
