@@ -134,7 +134,7 @@ func (net *network) cutOff(p *packet) bool {
 	if p.client != 0 {
 		return net.cutsClient(p.route)
 	}
-	return net.matches(net.between(p.from, p.to), p.message, false)
+	return net.matches(net.link(p), p.message, false)
 }
 
 func (net *network) cutsClient(r route) (found bool) {
@@ -291,7 +291,7 @@ func (net *network) eachLink(c *cut, visit func(*link)) {
 	for from := raftdef.NodeID(1); from <= last; from++ {
 		for to := raftdef.NodeID(1); to <= last; to++ {
 			if c.parts(from, to) {
-				visit(net.between(from, to))
+				visit(net.nodeLinks[from][to])
 			}
 		}
 	}

@@ -30,8 +30,6 @@ type disk struct {
 	memory  spares
 
 	spec    Disk
-	least   time.Duration
-	spread  uint64
 	latency stream
 	// faults counts what failed on purpose; failing says that something did since the node last booted, lied that a sync ever
 	// reported what was not so.
@@ -125,8 +123,6 @@ func (d *disk) set(c Disk) {
 	d.configureDrive(c)
 	d.spec = c
 	d.connectDrive()
-	d.least = max(c.SyncLatency.Min, 0)
-	d.spread = uint64(max(c.SyncLatency.Max, d.least)-d.least) + 1
 }
 
 // List implements [wal.FS].
@@ -320,10 +316,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 		d.burn()
 	}
 	d.occur(fault.Sync)
-	at := w.now + d.least
-	if d.spread > 1 {
-		at += time.Duration(d.latency.below(d.spread))
-	}
+	at := w.now + d.latency.sample(d.spec.SyncLatency.normalized())
 	switch {
 	case !d.spec.AnyOrder:
 		at = max(at, d.last)

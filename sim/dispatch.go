@@ -71,9 +71,9 @@ func (w *World) handle(e queued) {
 	case queuedAnswer:
 		w.answered(e)
 	case queuedOutside:
-		p := w.net.packets.at(e.ref())
+		p := w.net.packets[e.ref()]
 		w.script(e.at, script{p.body.deliver, p.cause})
-		w.net.consume(e.ref())
+		w.net.consume(p)
 	case queuedWake:
 		w.wake(e)
 	case queuedBoot:
@@ -89,7 +89,7 @@ func (w *World) handle(e queued) {
 
 // deliver hands a message that has arrived to a process.
 func (w *World) deliver(e queued) {
-	n, p := w.nodes[e.id()-1], w.net.packets.at(e.ref())
+	n, p := w.nodes[e.id()-1], w.net.packets[e.ref()]
 	if n.busyFor != nil {
 		n.becomeBusy(e, p.message)
 	}
@@ -107,7 +107,7 @@ func (w *World) deliver(e queued) {
 	}
 	w.running = n.id
 	n.process.Receive(p.from, p.message)
-	w.net.consume(e.ref())
+	w.net.consume(p)
 	w.after(n)
 }
 

@@ -20,7 +20,7 @@ func (w *World) HeldUp(ids []raftdef.NodeID) time.Duration {
 		until = max(until, n.heldUp, n.behind, n.disk.last)
 		for k := range w.nodes {
 			if from := w.nodes[k].id; from != id && slices.Contains(ids, from) {
-				until = max(until, w.net.between(from, id).lastArrival)
+				until = max(until, w.net.nodeLinks[from][id].lastArrival)
 			}
 		}
 	}

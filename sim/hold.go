@@ -45,11 +45,11 @@ func (w *World) LoseHeld(from, to raftdef.NodeID, match func(Message) bool) {
 		return
 	}
 	l.held = slices.DeleteFunc(l.held, func(e queued) bool {
-		lost := match(w.net.packets.at(e.ref()).message)
+		lost := match(w.net.packets[e.ref()].message)
 		if lost {
 			w.counters.Lost++
 			w.recordOnce("loss", &Event{Kind: EventDrop, From: from, Node: to, Drop: DropLost})
-			w.net.drop(e.ref(), DropLost)
+			w.net.drop(w.net.packets[e.ref()], DropLost)
 		}
 		return lost
 	})
@@ -75,13 +75,11 @@ func (net *network) hold(l *link, e queued, m Message) bool {
 
 // release schedules a link's queued messages for now, except those to which a hold still applies.
 func (net *network) release(l *link) {
-	still := l.held[:0]
-	for _, e := range l.held {
-		if net.matches(l, net.packets.at(e.ref()).message, true) {
-			still = append(still, e)
-			continue
+	l.held = slices.DeleteFunc(l.held, func(e queued) bool {
+		released := !net.matches(l, net.packets[e.ref()].message, true)
+		if released {
+			net.world.queue.pushReleased(net.world.now, e.what)
 		}
-		net.world.queue.pushReleased(net.world.now, e.what)
-	}
-	l.held = still
+		return released
+	})
 }

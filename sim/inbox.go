@@ -42,9 +42,9 @@ func (n *node) NextInput() (m Message, timer, ok bool) {
 	}
 	switch e.kind() {
 	case queuedArrived:
-		return w.net.packets.at(e.ref()).message, false, true
+		return w.net.packets[e.ref()].message, false, true
 	case queuedRequest:
-		return nil, false, !w.net.cutOff(w.net.packets.at(e.ref()))
+		return nil, false, !w.net.cutOff(w.net.packets[e.ref()])
 	case queuedTimer:
 		a := &n.timers[nodeenv.TimerHeartbeat]
 		return nil, true, e.seq == a.seq && a.armed != never && a.armed <= e.at

@@ -57,13 +57,18 @@ func (l *lifeCycle) is(s suspension) bool { return l.suspendedBy&s != 0 }
 // admit reports whether the process handles an input now. Otherwise it drops or holds the input. epoch identifies the
 // process that the input is for; a packet is for whichever process it finds.
 func (n *node) admit(e queued, epoch uint32) bool {
+	return n.state == running && epoch == n.epoch || n.admitSlow(e, epoch)
+}
+
+// admitSlow is a function of its own so that admit is inlined; BenchmarkIdle3 shows the gain.
+func (n *node) admitSlow(e queued, epoch uint32) bool {
 	switch {
 	case !n.up() || epoch != n.epoch:
 		if e.inFlight() || e.kind() == queuedArrived { // only the drop of a packet is an event
 			n.world.beginVain(e.at)
 		}
 		n.world.discard(e)
-	case n.state == running, n.suspendedBy == blocked && e.kind() == queuedSync:
+	case n.suspendedBy == blocked && e.kind() == queuedSync:
 		return true
 	case e.kind() == queuedMessage: // it has left the network, so later cuts and holds do not apply
 		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
@@ -77,7 +82,7 @@ func (n *node) admit(e queued, epoch uint32) bool {
 func (w *World) discard(e queued) {
 	switch e.kind() {
 	case queuedMessage, queuedArrived, queuedRequest:
-		w.net.drop(e.ref(), DropDown)
+		w.net.drop(w.net.packets[e.ref()], DropDown)
 	case queuedSync:
 		w.syncs.remove(e.ref())
 	case queuedOrder:

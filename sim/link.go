@@ -67,16 +67,12 @@ func (l *link) enqueue(now time.Duration, size int) time.Duration {
 	return l.queueEnd
 }
 
-func (l *link) drawLatency() time.Duration {
-	if l.delay.Min == l.delay.Max {
-		return l.delay.Min
-	}
-	return l.latency.within(l.delay)
-}
-
 // drawTail returns the extra delay of the next packet, which is 0 unless it falls into one of the link's tails.
 func (l *link) drawTail() (longest tailDelay) {
 	own := &l.spec.Tail
+	if own.Chance == 0 { // it is the highest chance of the layers too
+		return tailDelay{}
+	}
 	tails := []fault.Tail{{PPM: own.Chance, Min: own.Delay.Min, Max: own.Delay.Max}}
 	if l.layers != nil && len(l.layers.Tails) > 0 {
 		tails = l.layers.Tails

@@ -57,17 +57,20 @@ func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
 // the acting fault, even if no packet is sent while the fault lasts.
 func (net *network) adapt(links ...*link) {
 	w := net.world
-	changed := slices.ContainsFunc(links, func(l *link) bool { return l.retime(l.queueEnd, w.now) != l.queueEnd })
+	changed := slices.ContainsFunc(links, func(l *link) bool { return l.rateChanged(w.now) })
 	if changed {
 		w.queue.reschedule(func(e queued) time.Duration {
 			if !e.inFlight() {
 				return e.at
 			}
-			return net.link(&net.packets.at(e.ref()).route).retimeArrival(e.at, w.now)
+			l := net.link(net.packets[e.ref()])
+			return l.retime(e.at, l.timedBy.delay.Max, w.now)
 		})
 	}
 	for _, l := range links {
-		l.lastArrival, l.queueEnd = l.retimeArrival(l.lastArrival, w.now), l.retime(l.queueEnd, w.now)
+		if l.rateChanged(w.now) {
+			l.lastArrival, l.queueEnd = l.retime(l.lastArrival, l.timedBy.delay.Max, w.now), l.retime(l.queueEnd, 0, w.now)
+		}
 		l.timedBy = l.linkSettings
 		changed = l.forgetEndedDelay(w.now) || changed
 	}
@@ -76,20 +79,19 @@ func (net *network) adapt(links ...*link) {
 	}
 }
 
-// retime converts a departure to the new bandwidth, by scaling the time that it has yet to spend in the queue. It is
-// monotonic, so packets keep their order.
-func (l *link) retime(departure, now time.Duration) time.Duration {
-	wait := max(min(departure, l.queueEnd)-now, 0)
-	if l.spec.Bandwidth == 0 {
-		return departure - wait
-	}
-	return departure - wait + scaled(wait, l.timedBy.spec.Bandwidth, l.spec.Bandwidth, true)
+// rateChanged reports whether packets are queued for a bandwidth that the link no longer has.
+func (l *link) rateChanged(now time.Duration) bool {
+	return l.queueEnd > now && l.spec.Bandwidth != l.timedBy.spec.Bandwidth
 }
 
-// retimeArrival is retime for an arrival. It assumes the highest latency for every packet, to stay monotonic.
-func (l *link) retimeArrival(at, now time.Duration) time.Duration {
-	latency := l.timedBy.delay.Max
-	return l.retime(at-latency, now) + latency
+// retime converts a time to the new bandwidth, by scaling the part that is yet to be spent in the queue. latency is the
+// part after the queue. All arrivals are taken to have the highest latency, so that they keep their order.
+func (l *link) retime(at, latency, now time.Duration) time.Duration {
+	wait := max(min(at-latency, l.queueEnd)-now, 0)
+	if l.spec.Bandwidth == 0 {
+		return at - wait
+	}
+	return at - wait + scaled(wait, l.timedBy.spec.Bandwidth, l.spec.Bandwidth, true)
 }
 
 // forgetEndedDelay lets new packets overtake those that a former latency or tail has delayed, and reports whether there

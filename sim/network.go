@@ -10,17 +10,18 @@ import (
 
 // network holds every link, cut and packet in flight. Packets of nodes, clients and outside hosts take one path:
 //
-//	send:      cut? ─► transmit ─► event queue
+//	send:      no link? ─► cut? ─► transmit ─► event queue
 //	transmit:  loss? ─► bandwidth queue ─► latency and tail ─► reorder or FIFO ─► duplicate?
 //	arrive:    hold? ─► cut? ─► the receiver, which for a node is [node.admit]
 //
 // To add a link fault, give it a field in [Link], a random stream in [traffic] and a step in transmit.
 type network struct {
-	world   *World
-	packets slab[packet]
-	// nodeLinks is a matrix with stride columns; see [network.between].
-	nodeLinks []link
-	stride    int
+	world *World
+	// packets lists every packet, and free is the first of those that await reuse.
+	packets []*packet
+	free    *packet
+	// nodeLinks is indexed by the IDs of the sender and the receiver. It is nil where they are equal or 0.
+	nodeLinks [MaxNodes + 1][]*link
 	// clientLinks lists the links of clients. They are created on first use, and all have clientSettings.
 	clientLinks    []*link
 	clientSettings *linkSettings
@@ -35,21 +36,25 @@ type network struct {
 	matched []bool
 }
 
-// send queues an arrival for each copy of a new packet, or drops it. Both ends of its route must exist.
-func (net *network) send(ref uint32, p *packet) {
-	if len(net.cuts) > 0 && net.cutOff(p) {
-		net.drop(ref, DropCut)
+// send queues an arrival for each copy of a new packet, or drops it. routable is false if it has no link.
+func (net *network) send(p *packet, routable bool) {
+	if !routable {
+		net.drop(p, DropNowhere)
 		return
 	}
-	w, l, what := net.world, net.link(&p.route), p.kind.of(uint16(p.to), ref)
+	if len(net.cuts) > 0 && net.cutOff(p) {
+		net.drop(p, DropCut)
+		return
+	}
+	w, l, what := net.world, net.link(p), p.kind.of(uint16(p.to), p.ref)
 	if l.latencyOnly { // a fast path for transmit; BenchmarkIdle3 shows its gain
-		l.lastArrival = max(l.lastArrival, w.now+l.drawLatency())
+		l.lastArrival = max(l.lastArrival, w.now+l.latency.sample(l.delay))
 		w.queue.push(l.lastArrival, what)
 		return
 	}
 	copies, first, second := net.transmit(l, p)
 	if copies == 0 {
-		net.drop(ref, DropLost)
+		net.drop(p, DropLost)
 		return
 	}
 	p.copies = copies
@@ -75,7 +80,7 @@ func (net *network) transmit(l *link, p *packet) (copies uint8, first, second ti
 		l.layers.Pass(selects)
 	}
 	departure := l.enqueue(net.world.now, p.size)
-	first, tail := departure+l.drawLatency(), l.drawTail()
+	first, tail := departure+l.latency.sample(l.delay), l.drawTail()
 	if l.reorder.happens(chance.reorder) {
 		counters.Reordered++
 		l.hit(fault.Reorder, selects)
@@ -94,82 +99,71 @@ func (net *network) transmit(l *link, p *packet) (copies uint8, first, second ti
 
 // arrive reports whether a packet that is due reaches its receiver. Otherwise it holds or drops the packet.
 func (net *network) arrive(e queued) bool {
-	p := net.packets.at(e.ref())
-	if p.kind == queuedMessage && net.hold(net.between(p.from, p.to), e, p.message) {
+	p := net.packets[e.ref()]
+	if p.kind == queuedMessage && net.hold(net.link(p), e, p.message) {
 		return false
 	}
 	if net.cutOff(p) {
 		if p.kind != queuedOutside { // its drop is no event
 			net.world.beginVain(e.at)
 		}
-		net.drop(e.ref(), DropCut)
+		net.drop(p, DropCut)
 		return false
 	}
 	return true
 }
 
-// link returns the link of a route whose ends exist.
-func (net *network) link(r *route) *link {
-	if r.client == 0 {
-		return net.between(r.from, r.to)
+// link returns the link of a packet whose ends exist.
+func (net *network) link(p *packet) *link {
+	if p.client == 0 {
+		return net.nodeLinks[p.from][p.to]
 	}
-	h := net.world.host(r.client)
-	if h == nil {
-		h = net.outsiders[r.client]
-	}
-	links := net.clientPair(h, max(r.from, r.to))
-	if r.from == raftdef.None {
-		return &links.request
-	}
-	return &links.response
+	return net.clientLink(p)
 }
 
 // linkPair is both directions between a client and a node.
 type linkPair struct{ request, response link }
 
-func (net *network) clientPair(h *host, id raftdef.NodeID) *linkPair {
+func (net *network) clientLink(p *packet) *link {
+	h, id := net.world.host(p.client), uint64(max(p.from, p.to))
+	if h == nil {
+		h = net.outsiders[p.client]
+	}
 	if len(h.links) <= int(id) {
 		h.links = append(h.links, make([]*linkPair, len(net.world.nodes)+1-len(h.links))...)
 	}
 	if h.links[id] == nil {
 		h.links[id] = &linkPair{
-			request:  net.seeds.link(ofRequests.of(uint64(h.id), uint64(id)), net.clientSettings),
-			response: net.seeds.link(ofAnswers.of(uint64(id), uint64(h.id)), net.clientSettings),
+			request:  net.seeds.link(ofRequests.of(uint64(h.id), id), net.clientSettings),
+			response: net.seeds.link(ofAnswers.of(id, uint64(h.id)), net.clientSettings),
 		}
 		net.clientLinks = append(net.clientLinks, &h.links[id].request, &h.links[id].response)
 	}
-	return h.links[id]
-}
-
-// between returns the link between two nodes, which must be there.
-func (net *network) between(from, to raftdef.NodeID) *link {
-	return &net.nodeLinks[int(from-1)*net.stride+int(to-1)]
+	if p.from == raftdef.None {
+		return &h.links[id].request
+	}
+	return &h.links[id].response
 }
 
 // existingLink returns the link between two nodes, or nil if there is none.
 func (net *network) existingLink(from, to raftdef.NodeID) *link {
-	if net.world.node(from) == nil || net.world.node(to) == nil || from == to {
+	if from > MaxNodes || to >= raftdef.NodeID(len(net.nodeLinks[from])) {
 		return nil
 	}
-	return net.between(from, to)
+	return net.nodeLinks[from][to]
 }
 
 // addNode creates the links to and from the newest node, under the cuts that are in force.
 func (net *network) addNode(id raftdef.NodeID, spec Link) {
-	if int(id) > net.stride {
-		stride := max(4, 2*net.stride)
-		links := make([]link, stride*stride)
-		for i := range net.stride {
-			copy(links[i*stride:], net.nodeLinks[i*net.stride:][:net.stride])
-		}
-		net.nodeLinks, net.stride = links, stride
-	}
 	settings := net.settings(spec)
+	connect := func(from, to raftdef.NodeID) *link {
+		l := net.seeds.link(ofLink.of(uint64(from), uint64(to)), settings)
+		l.cuts = slices.DeleteFunc(slices.Clone(net.cuts), func(c *cut) bool { return !c.parts(from, to) })
+		return &l
+	}
+	net.nodeLinks[id] = make([]*link, id+1)
 	for other := raftdef.NodeID(1); other < id; other++ {
-		for _, r := range [...]route{{from: other, to: id}, {from: id, to: other}} {
-			l := net.between(r.from, r.to)
-			*l = net.seeds.link(ofLink.of(uint64(r.from), uint64(r.to)), settings)
-			l.cuts = slices.DeleteFunc(slices.Clone(net.cuts), func(c *cut) bool { return !c.parts(r.from, r.to) })
-		}
+		net.nodeLinks[id][other] = connect(id, other)
+		net.nodeLinks[other] = append(net.nodeLinks[other], connect(other, id))
 	}
 }

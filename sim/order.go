@@ -73,11 +73,7 @@ func (w *World) Compact(id raftdef.NodeID) bool {
 
 // can says whether a node is up and its process takes such orders.
 func can[T any](w *World, id raftdef.NodeID) bool {
-	n := w.node(id)
-	if n == nil {
-		return false
-	}
-	_, ok := n.process.(T)
+	_, ok := w.Process(id).(T)
 	return ok
 }
 

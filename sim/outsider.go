@@ -33,7 +33,7 @@ func (n *node) SendOutside(number int, from, to raftdef.NodeID, size int, delive
 	if net.outsiders[id] == nil {
 		net.outsiders[id] = &host{id: id}
 	}
-	ref, p := net.newPacket(queuedOutside, route{from, to, id}, size)
+	p := net.newClientPacket(queuedOutside, route{from, to, id}, size)
 	p.body.deliver = deliver
-	net.send(ref, p)
+	net.send(p, true)
 }

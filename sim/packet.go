@@ -22,46 +22,58 @@ type packet struct {
 	kind    queuedKind
 	// copies counts the copies that are yet to be delivered or dropped.
 	copies uint8
+	// ref is the index in the network's packets, by which a queued event names the packet.
+	ref      uint32
+	nextFree *packet
 }
 
-// clientBody is large, so it is allocated apart from its packet, and reused with the packet's place in the slab.
+// clientBody is large, so a packet has none until it needs one.
 type clientBody struct {
 	request  kv.Request
 	response Response
 	deliver  func()
 }
 
-// newPacket returns a packet that the caller must fill, and then send or drop. It may move the other packets, so
-// a pointer from before a call into a process or hook is good only for reading.
-func (net *network) newPacket(kind queuedKind, r route, size int) (ref uint32, p *packet) {
-	ref = net.packets.take()
-	p = net.packets.at(ref)
-	p.kind, p.route, p.size = kind, r, size
-	p.message, p.cause, p.copies = nil, net.world.cause, 1
-	if kind != queuedMessage && p.body == nil {
+// newPacket returns a packet that the caller must send.
+func (net *network) newPacket(r route, m Message, size int) *packet {
+	p := net.free
+	if p == nil {
+		p = &packet{ref: uint32(len(net.packets))}
+		net.packets = append(net.packets, p)
+	}
+	net.free = p.nextFree
+	p.kind, p.route, p.message, p.size = queuedMessage, r, m, size
+	p.cause, p.copies = net.world.cause, 1
+	return p
+}
+
+// newClientPacket is like newPacket for the other kinds. The caller fills the body.
+func (net *network) newClientPacket(kind queuedKind, r route, size int) *packet {
+	p := net.newPacket(r, nil, size)
+	p.kind = kind
+	if p.body == nil {
 		p.body = new(clientBody)
 	}
-	return ref, p
+	return p
 }
 
 // consume frees one copy of a packet, and the packet with its last copy.
-func (net *network) consume(ref uint32) {
-	p := net.packets.at(ref)
+func (net *network) consume(p *packet) {
 	p.copies--
 	if p.copies > 0 {
 		return
 	}
-	net.packets.drop(ref)
+	p.nextFree, net.free = net.free, p
 	if p.message != nil {
 		p.message.Release()
 	}
 }
 
 // drop counts, traces and frees a copy that does not arrive, as a part of the current event.
-func (net *network) drop(ref uint32, why Drop) {
-	w, p := net.world, net.packets.at(ref)
+func (net *network) drop(p *packet, why Drop) {
+	w := net.world
 	if p.kind == queuedOutside { // an [Event] cannot describe it
-		net.consume(ref)
+		net.consume(p)
 		return
 	}
 	switch why {
@@ -74,7 +86,7 @@ func (net *network) drop(ref uint32, why Drop) {
 	if w.hooks.Trace != nil {
 		w.tracePacket(EventDrop, p, why)
 	}
-	net.consume(ref)
+	net.consume(p)
 }
 
 // tracePacket passes the delivery or the drop of a packet to the Trace hook.
@@ -92,8 +104,8 @@ func (w *World) tracePacket(kind EventKind, p *packet, why Drop) {
 
 // messages yields the packets that are in flight between nodes.
 func (net *network) messages(yield func(*packet) bool) {
-	for i := range net.packets.items {
-		if p := &net.packets.items[i]; p.copies > 0 && p.message != nil && !yield(p) {
+	for _, p := range net.packets {
+		if p.copies > 0 && p.message != nil && !yield(p) {
 			return
 		}
 	}

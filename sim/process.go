@@ -72,13 +72,7 @@ func (n *node) Send(to raftdef.NodeID, m Message) {
 		w.hooks.Sent(n.id, to, m)
 		w.running = caller
 	}
-	ref, p := w.net.newPacket(queuedMessage, route{from: n.id, to: to}, size)
-	p.message = m
-	if !n.Exists(to) || to == n.id {
-		w.net.drop(ref, DropNowhere)
-		return
-	}
-	w.net.send(ref, p)
+	w.net.send(w.net.newPacket(route{from: n.id, to: to}, m, size), n.Exists(to) && to != n.id)
 }
 
 // LastDelivery reports, during Receive, whether the network holds no duplicate of the message.

@@ -69,9 +69,18 @@ func (s *stream) within(r Range) time.Duration {
 	return r.Min + time.Duration(s.below(uint64(r.Max-r.Min)+1))
 }
 
+// sample is like within, but draws no number if the range is a single value.
+func (s *stream) sample(r Range) time.Duration {
+	if r.Min == r.Max {
+		return r.Min
+	}
+	extra, _ := bits.Mul64(s.source.Uint64(), uint64(r.Max-r.Min)+1)
+	return r.Min + time.Duration(extra)
+}
+
 // happens draws whether a thing of some chance happens; see threshold.
 func (s *stream) happens(threshold uint64) bool {
-	return threshold != impossible && s.source.Uint64()>>32 >= threshold
+	return threshold != impossible && s.below(1<<32) >= threshold
 }
 
 // impossible is the threshold of what has no chance: no draw reaches it, and none is needed.

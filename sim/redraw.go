@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // Redraw deterministically reseeds all random streams from the given number. Past decisions, such as the arrival times
 // of messages in flight, are unchanged.
 func (w *World) Redraw(number uint64) {
@@ -13,11 +15,10 @@ func (w *World) Redraw(number uint64) {
 	for _, h := range w.hosts {
 		h.streams.redraw(w.config.Seed)
 	}
-	for _, l := range w.net.clientLinks {
-		l.redraw(w.config.Seed)
-	}
-	for i := range w.net.nodeLinks {
-		w.net.nodeLinks[i].redraw(w.config.Seed)
+	for _, l := range append(slices.Concat(w.net.nodeLinks[:]...), w.net.clientLinks...) {
+		if l != nil {
+			l.redraw(w.config.Seed)
+		}
 	}
 }
 

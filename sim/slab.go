@@ -10,20 +10,12 @@ type slab[T any] struct {
 func (s *slab[T]) take() uint32 {
 	n := len(s.free)
 	if n == 0 {
-		return s.more()
+		s.items = append(s.items, *new(T))
+		return uint32(len(s.items) - 1)
 	}
 	i := s.free[n-1]
 	s.free = s.free[:n-1]
 	return i
-}
-
-func (s *slab[T]) more() uint32 {
-	if s.items == nil {
-		s.items, s.free = make([]T, 0, 16), make([]uint32, 0, 16)
-	}
-	var zero T
-	s.items = append(s.items, zero)
-	return uint32(len(s.items) - 1)
 }
 
 // put returns the place it has put v at.
