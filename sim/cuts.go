@@ -174,13 +174,6 @@ func (net *network) named(m Message, names string) bool {
 	return false
 }
 
-// mixText adds a text to the fingerprint.
-func (w *World) mixText(text string) {
-	for _, b := range []byte(text) {
-		w.Mix(uint64(b))
-	}
-}
-
 // Undo undoes one partition, cut or hold. It returns false when it has been undone already.
 func (w *World) Undo(id CutID) bool {
 	i, found := slices.BinarySearchFunc(w.net.cuts, id, func(c *cut, id CutID) int { return cmp.Compare(c.id, id) })
@@ -199,27 +192,24 @@ func (w *World) Undo(id CutID) bool {
 
 // Mend undoes every cut from one node to another; partitions stay. It returns false when there is none.
 func (w *World) Mend(from, to raftdef.NodeID) bool {
-	mended := false
-	for i := len(w.net.cuts) - 1; i >= 0; i-- {
-		if c := w.net.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
-			if !mended {
-				w.mark(Event{Kind: EventMend, From: from, Node: to})
-			}
-			w.net.removeCut(i)
-			mended = true
-		}
-	}
-	return mended
+	return w.undoAll(Event{Kind: EventMend, From: from, Node: to}, func(c *cut) bool {
+		return c.groups == nil && !c.hold && c.from == from && c.to == to
+	})
 }
 
 // Heal undoes every partition and every cut. It returns false when there is none.
 func (w *World) Heal() bool {
-	if !slices.ContainsFunc(w.net.cuts, func(c *cut) bool { return !c.hold }) {
+	return w.undoAll(Event{Kind: EventHeal}, func(c *cut) bool { return !c.hold })
+}
+
+// undoAll removes the selected cuts as one traced change, and reports whether there were any.
+func (w *World) undoAll(e Event, selected func(*cut) bool) bool {
+	if !slices.ContainsFunc(w.net.cuts, selected) {
 		return false
 	}
-	w.mark(Event{Kind: EventHeal})
+	w.mark(e)
 	for i := len(w.net.cuts) - 1; i >= 0; i-- {
-		if !w.net.cuts[i].hold {
+		if selected(w.net.cuts[i]) {
 			w.net.removeCut(i)
 		}
 	}
@@ -238,7 +228,9 @@ func (w *World) impede(c cut) CutID {
 	}
 	c.fault, f.Links = f, append(f.Links, fault.Link{From: c.from, To: c.to})
 	w.mark(e)
-	w.mixText(c.names)
+	for _, b := range []byte(c.names) {
+		w.Mix(uint64(b))
+	}
 	return w.net.addCut(&c)
 }
 

@@ -82,6 +82,8 @@ func (w *World) handle(e queued) {
 		w.script(e.at, w.scripts.remove(e.ref()))
 	case queuedOrder:
 		w.obey(e)
+	case queuedRetime:
+		w.net.retime()
 	case queuedIdle:
 		w.nodes[e.id()-1].becomeIdle(e)
 	}
@@ -90,7 +92,7 @@ func (w *World) handle(e queued) {
 // deliver hands a message that has arrived to a process.
 func (w *World) deliver(e queued) {
 	n, p := w.nodes[e.id()-1], w.net.packets[e.ref()]
-	if n.busyFor != nil {
+	if n.busyFor != nil && e.inFlight() && n.state == running {
 		n.becomeBusy(e, p.message)
 	}
 	if !n.admit(e, n.epoch) {

@@ -14,9 +14,6 @@ func (n *node) DelayInputs(busyFor func(Message) time.Duration) { n.busyFor = bu
 
 // becomeBusy blocks the node if a message that comes from the network has to wait.
 func (n *node) becomeBusy(e queued, m Message) {
-	if e.kind() != queuedMessage || n.state != running {
-		return
-	}
 	if d := n.busyFor(m); d > 0 {
 		n.world.now = e.at
 		n.Block(true)

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/internal/fault"
@@ -32,7 +31,9 @@ func (w *World) SetClientLink(l Link) {
 	recordSetting(w, fault.Network, &e, w.net.clientSettings.spec, l, l != w.config.ClientLink)
 	w.net.setClientSettings(w.net.settings(l))
 	w.combine(fault.Network, &e)
-	w.net.adapt(w.net.clientLinks...)
+	for _, link := range w.net.clientLinks {
+		w.net.adapt(link)
+	}
 }
 
 func (net *network) setClientSettings(s *linkSettings) {
@@ -53,45 +54,61 @@ func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
 	}
 }
 
-// adapt carries the traffic of some links over to their new settings. If that changes the traffic, it is an effect of
-// the acting fault, even if no packet is sent while the fault lasts.
-func (net *network) adapt(links ...*link) {
+// adapt carries a link's traffic over to its new settings. If that changes the traffic, it is an effect of the acting
+// fault, even if no packet is sent while the fault lasts.
+func (net *network) adapt(l *link) {
 	w := net.world
-	changed := slices.ContainsFunc(links, func(l *link) bool { return l.rateChanged(w.now) })
-	if changed {
-		w.queue.reschedule(func(e queued) time.Duration {
-			if !e.inFlight() {
-				return e.at
-			}
-			l := net.link(net.packets[e.ref()])
-			return l.retime(e.at, l.timedBy.delay.Max, w.now)
-		})
-	}
-	for _, l := range links {
-		if l.rateChanged(w.now) {
-			l.lastArrival, l.queueEnd = l.retime(l.lastArrival, l.timedBy.delay.Max, w.now), l.retime(l.queueEnd, 0, w.now)
+	retimed := l.queueEnd > w.now && l.spec.Bandwidth != l.timedBy.spec.Bandwidth
+	if retimed {
+		if len(net.rateChanges) == 0 {
+			w.queue.pushAgain(w.now, queuedRetime.of(0, 0))
 		}
-		l.timedBy = l.linkSettings
-		changed = l.forgetEndedDelay(w.now) || changed
+		c := rateChange{from: l.timedBy, to: l.linkSettings, at: w.now, queueEnd: l.queueEnd, seq: w.queue.seq}
+		net.rateChanges[l] = append(net.rateChanges[l], c)
+		l.lastArrival, l.queueEnd = c.arrival(l.lastArrival), c.departure(l.queueEnd)
 	}
-	if f, _ := w.faults.Acting(); f != nil && changed {
+	l.timedBy = l.linkSettings
+	forgot := l.forgetEndedDelay(w.now)
+	if f, _ := w.faults.Acting(); f != nil && (retimed || forgot) {
 		f.Effects++
 	}
 }
 
-// rateChanged reports whether packets are queued for a bandwidth that the link no longer has.
-func (l *link) rateChanged(now time.Duration) bool {
-	return l.queueEnd > now && l.spec.Bandwidth != l.timedBy.spec.Bandwidth
+// rateChange is a change of bandwidth while packets are queued. It applies to the arrivals with a seq up to its own.
+type rateChange struct {
+	from, to     *linkSettings
+	at, queueEnd time.Duration
+	seq          uint64
 }
 
-// retime converts a time to the new bandwidth, by scaling the part that is yet to be spent in the queue. latency is the
-// part after the queue. All arrivals are taken to have the highest latency, so that they keep their order.
-func (l *link) retime(at, latency, now time.Duration) time.Duration {
-	wait := max(min(at-latency, l.queueEnd)-now, 0)
-	if l.spec.Bandwidth == 0 {
-		return at - wait
+// departure converts a departure to the new bandwidth, by scaling the time that is yet to be spent in the queue.
+func (c *rateChange) departure(t time.Duration) time.Duration {
+	wait := max(min(t, c.queueEnd)-c.at, 0)
+	if c.to.spec.Bandwidth == 0 {
+		return t - wait
 	}
-	return at - wait + scaled(wait, l.timedBy.spec.Bandwidth, l.spec.Bandwidth, true)
+	return t - wait + scaled(wait, c.from.spec.Bandwidth, c.to.spec.Bandwidth, true)
+}
+
+// arrival converts an arrival. It assumes the highest latency for every packet, so that they keep their order.
+func (c *rateChange) arrival(t time.Duration) time.Duration {
+	return c.departure(t-c.from.delay.Max) + c.from.delay.Max
+}
+
+// retime applies the rate changes before time advances. One pass over the event queue serves any number of links.
+func (net *network) retime() {
+	net.world.queue.reschedule(func(e queued) time.Duration {
+		if !e.inFlight() {
+			return e.at
+		}
+		for _, c := range net.rateChanges[net.link(net.packets[e.ref()])] {
+			if e.seq <= c.seq {
+				e.at = c.arrival(e.at)
+			}
+		}
+		return e.at
+	})
+	clear(net.rateChanges)
 }
 
 // forgetEndedDelay lets new packets overtake those that a former latency or tail has delayed, and reports whether there

@@ -30,71 +30,65 @@ type network struct {
 	// latest caches the result of [network.settings], since callers mostly set many links alike.
 	latest *linkSettings
 	seeds  linkSeeds
+	// rateChanges holds the changes that await [network.retime].
+	rateChanges map[*link][]rateChange
 	// cuts lists the cuts, partitions and holds in force by ID, and clientCuts those that apply to clients.
 	cuts, clientCuts []*cut
 	// matched has an element for each [CutID] issued; see [World.Matched].
 	matched []bool
 }
 
-// send queues an arrival for each copy of a new packet, or drops it. routable is false if it has no link.
+// send puts a new packet on its link, or drops it. routable is false if it has no link.
 func (net *network) send(p *packet, routable bool) {
-	if !routable {
+	switch {
+	case !routable:
 		net.drop(p, DropNowhere)
-		return
-	}
-	if len(net.cuts) > 0 && net.cutOff(p) {
+	case len(net.cuts) > 0 && net.cutOff(p):
 		net.drop(p, DropCut)
-		return
-	}
-	w, l, what := net.world, net.link(p), p.kind.of(uint16(p.to), p.ref)
-	if l.latencyOnly { // a fast path for transmit; BenchmarkIdle3 shows its gain
-		l.lastArrival = max(l.lastArrival, w.now+l.latency.sample(l.delay))
-		w.queue.push(l.lastArrival, what)
-		return
-	}
-	copies, first, second := net.transmit(l, p)
-	if copies == 0 {
-		net.drop(p, DropLost)
-		return
-	}
-	p.copies = copies
-	w.queue.push(first, what)
-	if copies == 2 {
-		w.queue.push(second, what)
+	default:
+		l := net.link(p)
+		if l.latencyOnly { // a fast path for transmit; BenchmarkIdle3 shows its gain
+			l.lastArrival = max(l.lastArrival, net.world.now+l.latency.sample(l.delay))
+			net.world.queue.push(l.lastArrival, p.arrival())
+			return
+		}
+		net.transmit(l, p)
 	}
 }
 
-// transmit decides how many copies of a packet arrive, from 0 to 2, and when.
-func (net *network) transmit(l *link, p *packet) (copies uint8, first, second time.Duration) {
-	counters := &net.world.counters
+// transmit decides whether a packet is lost, and otherwise queues the arrival of each copy.
+func (net *network) transmit(l *link, p *packet) {
+	w := net.world
 	selects := func(s fault.Selection) bool {
 		return s == fault.Selection{} || p.size > int(s.Above) && net.named(p.message, s.Names)
 	}
 	chance := l.chances(selects)
 	if l.loss.happens(chance.loss) {
-		counters.Lost++
+		w.counters.Lost++
 		l.hit(fault.Loss, selects)
-		return 0, 0, 0
+		net.drop(p, DropLost)
+		return
 	}
 	if l.layers != nil {
 		l.layers.Pass(selects)
 	}
-	departure := l.enqueue(net.world.now, p.size)
-	first, tail := departure+l.latency.sample(l.delay), l.drawTail()
+	departure := l.enqueue(w.now, p.size)
+	at, tail := departure+l.latency.sample(l.delay), l.drawTail()
 	if l.reorder.happens(chance.reorder) {
-		counters.Reordered++
+		w.counters.Reordered++
 		l.hit(fault.Reorder, selects)
-		first += tail.delay + l.reorder.within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
+		at += tail.delay + l.reorder.within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
 	} else {
-		first = l.inOrder(first, tail)
+		at = l.inOrder(at, tail)
 	}
+	w.queue.push(at, p.arrival())
 	if l.duplicate.happens(chance.duplicate) {
-		counters.Duplicated++
+		w.counters.Duplicated++
 		l.hit(fault.Duplicate, selects)
 		// Its latency is drawn from its own stream, so that a copy shifts no other message.
-		return 2, first, max(departure+l.duplicate.within(l.delay), first)
+		w.queue.push(max(departure+l.duplicate.within(l.delay), at), p.arrival())
+		p.copies++
 	}
-	return 1, first, 0
 }
 
 // arrive reports whether a packet that is due reaches its receiver. Otherwise it holds or drops the packet.

@@ -27,6 +27,8 @@ type packet struct {
 	nextFree *packet
 }
 
+func (p *packet) arrival() queuedWhat { return p.kind.of(uint16(p.to), p.ref) }
+
 // clientBody is large, so a packet has none until it needs one.
 type clientBody struct {
 	request  kv.Request

@@ -48,6 +48,8 @@ const (
 	queuedOrder
 	// queuedIdle ends the time for which a node is busy. It is not an event of its own.
 	queuedIdle
+	// queuedRetime calls [network.retime]. It is no event either.
+	queuedRetime
 )
 
 const (

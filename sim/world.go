@@ -70,7 +70,8 @@ func New(c Config) *World {
 		patience: patience{atOnce: mostAtOnce, underWay: mostUnderWay},
 	}
 	w.queue.seq = firstSeq
-	w.net = network{world: w, seeds: newLinkSeeds(c.Seed), outsiders: map[ClientID]*host{}}
+	w.net = network{world: w, seeds: newLinkSeeds(c.Seed)}
+	w.net.outsiders, w.net.rateChanges = map[ClientID]*host{}, map[*link][]rateChange{}
 	w.net.clientSettings = w.net.settings(c.ClientLink)
 	if c.Name == nil {
 		w.config.Name = Message.Name
