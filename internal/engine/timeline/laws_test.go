@@ -109,14 +109,33 @@ func TestEntryWithoutEffectChangesNoDelivery(t *testing.T) {
 	for seed := range uint64(lawSeeds) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		network, entries := networks[r.IntN(len(networks))], overlapping(r, actions[seed%2]...)
-		with, futile := deliveries(t, seed, network, entries)
-		for _, i := range futile {
-			without, _ := deliveries(t, seed, network, slices.Delete(slices.Clone(entries), i, i+1))
-			if !slices.Equal(with, without) {
-				t.Errorf("seed %d, %s: %s has changed a delivery in %v", seed, network, entries[i], entries)
-			}
-			compared++
-		}
+		compared += checkFutileEntries(t, seed, network, entries)
 	}
 	require.Greater(t, compared, lawSeeds/2)
+}
+
+// These overlaps are too rare among the generated ones.
+func TestRareOverlapsAreCredited(t *testing.T) {
+	for _, c := range [][]string{
+		{"loss: 50%", "{during: 500ms..1s, network: {loss: 0.0001%}}"},
+		{"tail: {share: 50%, delay: 9ms}", "{during: 500ms..1s, network: {tail: {share: 0.0001%, delay: 9ms}}}"},
+		{"bandwidth: 16KiB/s", "{during: 1s..1000001us, network: {bandwidth: 1KiB/s}}"},
+		{"", "{during: 100ms..1s, disk: full}", "{during: 999ms..1500ms, disk: full}"},
+		{"", "{during: 500ms..700ms, network: {tail: {share: 100%, delay: 1s}}}",
+			"{during: 600ms..1850ms, network: {tail: {share: 0.0001%, delay: 1s}}}"},
+	} {
+		for seed := range uint64(3) {
+			checkFutileEntries(t, seed, c[0], c[1:])
+		}
+	}
+}
+
+// checkFutileEntries repeats a run without each entry that had no effect, and returns their number.
+func checkFutileEntries(t *testing.T, seed uint64, network string, entries []string) int {
+	with, futile := deliveries(t, seed, network, entries)
+	for _, i := range futile {
+		without, _ := deliveries(t, seed, network, slices.Delete(slices.Clone(entries), i, i+1))
+		require.True(t, slices.Equal(with, without), "seed %d, network {%s}: entry %d of %v", seed, network, i, entries)
+	}
+	return len(futile)
 }
