@@ -14,7 +14,7 @@ type Env interface {
 	// Now is the node's own clock, which may drift or jump but is read once per event.
 	Now() time.Duration
 	// Send sends a message, which may be lost, delayed, duplicated or reordered. The Env takes ownership, and calls
-	// Release once when no copy remains. A message to the sender itself or to an unknown node is dropped.
+	// Release once when no copy remains. The simulator drops a message to the sender itself or to an unknown node.
 	Send(to raftdef.NodeID, m Message)
 	// SetTimer sets or resets a timer to a deadline on the node's clock. A deadline in the past fires immediately, as a
 	// separate event.

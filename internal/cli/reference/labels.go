@@ -130,7 +130,7 @@ func Labels() Table {
 				"later one, without or after a restart."},
 			{"thread races, thread stall, thread-stall", "Stalls of a thread just before it acquires a mutex. " +
 				"Where raftsim finds no mutex, a Go server from raftsim go build is still preempted at random."},
-			{"message lost, message repeated, message overtaken", "Messages that were dropped, duplicated or reordered."},
+			{"message lost, message repeated, message overtaken", "Messages dropped, duplicated or delayed for reordering."},
 			{"never ran", "Functions of your program that no run has called. --cover FILE writes the line coverage."},
 			{"never, not visible", "In --coverage, states that no run reached, and states that the subject cannot show."},
 			{"never true, never reached", "An assertion that was false every time, or was never evaluated."},
