@@ -137,5 +137,6 @@ func lagOf(now time.Duration, id raftdef.NodeID, reached, commit raftdef.Index) 
 // Absent adds a node to the latest sample that is no running member, or whose progress is unknown.
 func (r *Recorder) Absent(id raftdef.NodeID) {
 	m := &r.members[id]
+	m.reached = r.commit // it may advance unseen
 	m.Succeed(m.seenAt, r.patience)
 }
