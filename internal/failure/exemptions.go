@@ -44,9 +44,8 @@ func Premises() []Caveat {
 			"A healed quorum whose elections keep failing gets 400 more rounds, if the latency exceeds a quarter of the " +
 				"range of timeouts, or of the time between a heartbeat and the shortest timeout."},
 		{"backlog", "got extra time to replicate",
-			"The bound grows by a round trip and a heartbeat per replicated entry. It also grows while a lagging " +
-				"node gains entries at that pace or as its link's bandwidth allows, or while its repair or " +
-				"snapshot transfer advances. On the wire, one replicated or committed entry in four rounds is enough."},
+			"While a lagging node keeps gaining, the bound grows by a round trip and a heartbeat per entry. On the " +
+				"wire, on a narrow link, and in a repair or a snapshot transfer, one step in eight rounds is enough."},
 		{"lossy-client", "got extra time for a client on a lossy link",
 			"If the clients' link loses messages, the new client gets 40 more timeouts to repeat their failed requests."},
 		{"slow-node", "gave its slow node full speed after a missed deadline",

@@ -124,7 +124,7 @@ func (p *Check) checkState() bool {
 		p.Exempt(e)
 		return true
 	}
-	return p.await(0, 0)
+	return p.await(false)
 }
 
 // CheckRunning applies the rule to a run without `liveness`. It must be the last check, because it may continue the

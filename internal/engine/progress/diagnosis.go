@@ -19,6 +19,21 @@ type stall struct {
 	fields  failure.Fields
 }
 
+// diagnose ends a wait that has run out. Its stall is a violation, unless the settings or an outsider account for it.
+func (p *Check) diagnose(elections *electionWatch) {
+	switch s := p.stall(); {
+	case s.kind != stuckDown && p.sessionsTooShort():
+		p.blameSessions()
+	case !p.hindered(s, elections):
+		p.fail(s)
+	case p.hindrance == exemptTimeouts:
+		p.blameSettings(s)
+	default:
+		p.Held = false
+		p.Exempt(p.hindrance)
+	}
+}
+
 // fail reports a stall as a violation.
 func (p *Check) fail(s stall) {
 	s = p.blame(s)

@@ -13,8 +13,8 @@ func (p *Check) Settle() bool {
 	round := p.Round(all, latency)
 	p.begun, p.write = p.now(), idleWrite{}
 	end := max(p.begun, p.Play.World.HeldUp(all)) + p.startup() + Rounds*round
-	last, applied := end+MaxExtensions*Rounds*round, p.Applied()
-	backlog := p.newCatchUp(all)
+	last, applied := end+maxExtensions*Rounds*round, p.Applied()
+	backlog := p.NewCatchUp(all, 0)
 	// The clients' last requests must arrive before the cluster can be quiet.
 	for t := p.begun + 2*latency; t <= end; t += p.Interval() {
 		if p.within = t - p.begun; !p.RunUntil(t) {
@@ -29,11 +29,18 @@ func (p *Check) Settle() bool {
 		}
 		p.noteHalfway(end)
 		p.NoteChanges(p.begun)
-		// A replica may get its log one entry at a time.
+		// A slow state machine may still be applying the entries that it has.
 		if now := p.Applied(); t > end-round && end < last && now > applied {
 			end, applied = end+round, now
 		}
-		end += backlog.extension(t+p.Interval() > end)
+		backlog.Look()
+		if t+p.Interval() <= end {
+			continue
+		}
+		if more := backlog.Extension(); more > 0 {
+			end += more
+			p.Exempt(Backlog)
+		}
 	}
 	if p.Watch.Awaited() != raftdef.None {
 		if p.SelectRunning(); p.Obstacle() == "" {

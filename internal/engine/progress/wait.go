@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/internal/engine/timeline"
@@ -15,8 +14,8 @@ const (
 	// noPreVoteFactor extends the bound of a bare quorum without PreVote. Nodes whose logs are too short to win then
 	// take the votes of term after term: with three of four such nodes, about one election in ten succeeds.
 	noPreVoteFactor = 4
-	// MaxExtensions limits the additional time for a backlog or for slow elections, in bounds.
-	MaxExtensions = 10
+	// maxExtensions limits the additional time for a backlog or for slow elections, in bounds.
+	maxExtensions = 10
 )
 
 // checkService applies the rule from now on, with a new client. limit replaces the bound unless it is 0. It returns
@@ -31,9 +30,8 @@ func (p *Check) checkFromNow(limit time.Duration, client bool) bool {
 		latency = p.Latency(p.Nodes)
 	}
 	bound, factor := Rounds*p.Round(p.Nodes, latency), time.Duration(1)
-	perEntry := p.timePerEntry(latency)
 	if limit != 0 {
-		bound, perEntry = limit, 0
+		bound = limit
 	} else if !p.preVote() {
 		factor = noPreVoteFactor
 	}
@@ -53,32 +51,23 @@ func (p *Check) checkFromNow(limit time.Duration, client bool) bool {
 	if p.logsHidden() {
 		p.Exempt(exemptHidden)
 	}
-	ok := p.await(perEntry, MaxExtensions*factor*bound)
-	if slices.Contains(p.Exemptions, string(exemptLossy)) || slices.Contains(p.Exemptions, string(exemptSlowElections)) {
-		return ok // the time beyond the bound is accounted for
-	}
-	if took := p.now() - p.begun - delay; ok && p.Held && took > factor*bound {
-		p.Exempt(Backlog)
-	} else if ok && p.Held && took > bound {
+	usual := p.within
+	ok := p.await(limit != 0)
+	if ok && p.Held && p.within == usual && p.now()-p.begun > delay+bound {
 		p.Exempt(exemptNoPreVote)
 	}
 	return ok
 }
 
-// await runs until the nodes have made progress or their time is up. Each entry that the shortest log gains adds
-// perEntry to that time, up to a limit beyond which only [catchUp] extends it. It returns false if the run is over.
-func (p *Check) await(perEntry, limit time.Duration) bool {
-	limit += p.within
-	shortest, slow, loop, commits := p.shortestLog(), p.NewSlowBacklog(), loopWatch{}, commitWatch{}
-	var service serviceWatch
-	backlog := p.newCatchUp(p.Nodes)
-	mayExtend := perEntry > 0 // a scenario's own bound is final
-	var lossy time.Duration   // the extension for the new client's lost requests
-	var skipped time.Duration // the part of the bound that a loop has made pointless
-	elections, slowElections := electionWatch{since: p.now()}, p.slowElectionsTime()
-	for t := p.now(); t < p.begun+p.within; {
-		p.noteHalfway(p.begun + p.within)
-		if t = min(t+p.Interval(), p.begun+p.within); !p.RunUntil(t) {
+// await runs until the nodes have made progress or their time is up. If fixed is set, nothing extends that time. It
+// returns false if the run is over.
+func (p *Check) await(fixed bool) bool {
+	w := wait{p: p, backlog: p.NewCatchUp(p.Nodes, p.within), elections: electionWatch{since: p.now()}}
+	w.slowElections = p.slowElectionsTime()
+	bound := p.within
+	for p.now() < p.deadline() {
+		p.noteHalfway(p.deadline())
+		if !p.RunUntil(min(p.now()+p.Interval(), p.deadline())) {
 			return false
 		}
 		if p.Probe == nil || p.Probe.Done() {
@@ -88,54 +77,85 @@ func (p *Check) await(perEntry, limit time.Duration) bool {
 				return true
 			}
 		}
-		p.testRejectedHeartbeats()
-		p.NoteChanges(p.begun)
-		if p.hindrance != "" || slowElections > 0 {
-			elections.look(p)
-		}
-		if now := p.shortestLog(); now > shortest {
-			p.within = max(p.within, min(p.within+time.Duration(now-shortest)*perEntry, limit))
-			shortest = now
-		}
-		if want := p.Liveness; want == nil || want.Within == 0 {
-			slow.extend()
-			p.within += backlog.extension(t == p.begun+p.within)
-		}
-		if t >= p.begun+p.within-p.within/4 { // a write that gets through this late must still reach the followers
-			lossy = max(lossy, p.lostRepeatsTime())
-		}
-		if lossy > 0 && mayExtend && t == p.begun+p.within {
-			p.within, limit, mayExtend = p.within+lossy, limit+lossy, false
-			p.Exempt(exemptLossy)
-		}
-		if slowElections > 0 && perEntry > 0 && t == p.begun+p.within && !elections.settled(p) {
-			p.within, limit, slowElections = p.within+slowElections, limit+slowElections, 0
-			p.Exempt(exemptSlowElections)
-		}
-		if loop.endless(p) || commits.expired(p) || service.expired(p) {
-			skipped, p.within = p.begun+p.within-t, t-p.begun
+		w.look()
+		if w.loop.endless(p) || !fixed && (w.commits.expired(p) || w.service.expired(p)) {
+			p.within = p.now() - p.begun // the rest of the wait would only repeat itself
+		} else if !fixed && p.now() >= p.deadline() {
+			p.within += w.extension()
 		}
 	}
 	if e, why := p.missingQuorum(); e != "" {
 		p.giveUp(e, why)
 		return true
 	}
-	if p.restartAborted() || p.HurryOddNode() {
-		p.begun, p.within = p.now(), p.within+skipped
-		return p.await(perEntry, limit-p.within)
+	if p.restartAborted() || p.HurryOddNode() { // a fault has outlasted the healing, so the wait starts again
+		p.begun, p.within = p.now(), bound
+		return p.await(fixed)
 	}
-	switch s := p.stall(); {
-	case s.kind != stuckDown && p.sessionsTooShort():
-		p.blameSessions()
-	case !p.hindered(s, &elections):
-		p.fail(s)
-	case p.hindrance == exemptTimeouts:
-		p.blameSettings(s)
-	default:
-		p.Held = false
-		p.Exempt(p.hindrance)
-	}
+	p.diagnose(&w.elections)
 	return p.Watch.Finding() == nil
+}
+
+func (p *Check) deadline() time.Duration { return p.begun + p.within }
+
+// wait holds the evidence on which a deadline moves.
+type wait struct {
+	p         *Check
+	backlog   CatchUp
+	elections electionWatch
+	// lostRepeats and slowElections are the times of two extensions, each of which is granted once.
+	lostRepeats, slowElections time.Duration
+	repeatsAwaited             bool
+
+	// These end a wait early.
+	loop    loopWatch
+	commits commitWatch
+	service serviceWatch
+}
+
+// extensions lists every reason to move a deadline that has come. Each returns the further time, or 0.
+var extensions = [...]struct {
+	name Exemption
+	time func(*wait) time.Duration
+}{
+	{Backlog, func(w *wait) time.Duration { return w.backlog.Extension() }},
+	{exemptLossy, func(w *wait) (more time.Duration) {
+		if !w.repeatsAwaited {
+			more, w.repeatsAwaited = w.lostRepeats, w.lostRepeats > 0
+		}
+		return more
+	}},
+	{exemptSlowElections, func(w *wait) (more time.Duration) {
+		if !w.elections.settled(w.p) {
+			more, w.slowElections = w.slowElections, 0
+		}
+		return more
+	}},
+}
+
+// extension returns the time of the first reason that applies, or 0.
+func (w *wait) extension() time.Duration {
+	for _, reason := range extensions {
+		if more := reason.time(w); more > 0 {
+			w.p.Exempt(reason.name)
+			return more
+		}
+	}
+	return 0
+}
+
+// look gathers the evidence after a step without progress.
+func (w *wait) look() {
+	p := w.p
+	p.testRejectedHeartbeats()
+	p.NoteChanges(p.begun)
+	w.backlog.Look()
+	if p.hindrance != "" || w.slowElections > 0 {
+		w.elections.look(p)
+	}
+	if p.now() >= p.deadline()-p.within/4 { // a write that gets through this late must still reach the followers
+		w.lostRepeats = max(w.lostRepeats, p.lostRepeatsTime())
+	}
 }
 
 // lostRepeatsTime returns the time that the new client needs to repeat the workload's requests over a lossy link, or 0.

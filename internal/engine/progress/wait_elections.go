@@ -55,5 +55,5 @@ func (q *Quorum) slowElectionsTime() time.Duration {
 	if !q.healed || delay+q.slowSync() <= q.easyLatency() || futile {
 		return 0
 	}
-	return MaxExtensions * Rounds * q.Round(q.Nodes, delay)
+	return maxExtensions * Rounds * q.Round(q.Nodes, delay)
 }

@@ -21,7 +21,7 @@ type commitWatch struct {
 // expired reports whether the commit index has stood still for the whole bound.
 func (c *commitWatch) expired(p *Check) bool {
 	leader, now := p.Watch.Leader(), p.now()
-	if want := p.Liveness; want != nil && want.Within != 0 || !p.OnWire() || leader == raftdef.None {
+	if !p.OnWire() || leader == raftdef.None {
 		return false
 	}
 	led := p.Wire(leader)
@@ -50,8 +50,7 @@ type serviceWatch struct {
 
 // expired reports whether the new client has waited at one step for the whole bound.
 func (s *serviceWatch) expired(p *Check) bool {
-	if want := p.Liveness; want != nil && want.Within != 0 || p.Probe == nil || !p.OnWire() ||
-		len(p.Play.World.Faults().All()) > 0 {
+	if p.Probe == nil || !p.OnWire() || len(p.Play.World.Faults().All()) > 0 {
 		return false
 	}
 	if outage, _ := p.Play.Workload().Unserved(); !outage.Never || p.lostRepeatsTime() > 0 {

@@ -79,17 +79,17 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		}
 	}
 	start := max(r.Now(), w.HeldUp(p.Nodes)) + r.startup()
-	bound, search := progress.Rounds*c.round, p.NewSlowBacklog()
-	limit, lateStart := bound, time.Duration(0)
+	limit, lateStart := progress.Rounds*c.round, time.Duration(0)
+	backlog := p.NewCatchUp(p.Nodes, limit)
 	for pause := p.Interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
 		waited := r.Now() - start
 		p.NoteChanges(start)
-		// As in the check of progress, a slow repair of a log is no stall.
-		if p.OnWire() && search.SearchNarrowed() {
-			limit = min(max(limit, waited+progress.SlowBacklogRounds*c.round), (1+progress.MaxExtensions)*bound)
-		}
-		if bound < waited && waited <= limit {
-			p.Exempt(progress.Backlog)
+		backlog.Look()
+		if waited > limit { // as in the check of progress, a slow repair of a log is no stall
+			if more := backlog.Extension(); more > 0 {
+				limit = waited + more
+				p.Exempt(progress.Backlog)
+			}
 		}
 		if waited <= firstDigestTime && c.awaitsFirstDigest() { // it may add an entry, which the others then have to show
 			lateStart = waited + 2*confirmRounds*c.round
