@@ -36,12 +36,15 @@ type catchUp struct {
 	begun         time.Duration
 }
 
-// noteChunk records a chunk that a leader sends to the follower.
-func (c *catchUp) noteChunk(m *raftdef.Message, now time.Duration) {
-	switch index := m.Install.Index; {
-	case m.Term > c.term:
+// noteChunk records a chunk that a leader sends to a follower.
+func (n *Node) noteChunk(to raftdef.NodeID, m *raftdef.Message, now time.Duration) {
+	for len(n.catchUps) <= int(to) {
+		n.catchUps = append(n.catchUps, catchUp{})
+	}
+	switch c, index := &n.catchUps[to], m.Install.Index; {
+	case m.Term != c.term:
 		*c = catchUp{term: m.Term, first: index, latest: index, begun: now}
-	case m.Term == c.term && index != c.latest:
+	case index != c.latest:
 		c.latest, c.further = index, c.further+1
 	}
 }
@@ -49,15 +52,19 @@ func (c *catchUp) noteChunk(m *raftdef.Message, now time.Duration) {
 // heardBy records a message of the node that a leader has received.
 func (n *Node) heardBy(leader *Node, m *raftdef.Message, now time.Duration) {
 	n.heardAt = now
-	if n.catchUp.term == m.Term && m.Kind == raftdef.MsgAppendReply && m.AppendReply.Match >= leader.Seen.LastIndex {
-		n.catchUp.term = 0
+	if int(n.ID) < len(leader.catchUps) && m.Term == leader.Seen.Term && m.Kind == raftdef.MsgAppendReply &&
+		m.AppendReply.Match >= leader.Seen.LastIndex {
+		leader.catchUps[n.ID] = catchUp{}
 	}
 }
 
 // mayRetain reports whether a node leads a follower that is catching up. The follower may need any entry after its
 // first snapshot, because an acknowledgement within snapshot_keep also ends a transfer.
 func (p *promises) mayRetain(n, follower *Node) bool {
-	s, c := &n.Seen, &follower.catchUp
+	if int(follower.ID) >= len(n.catchUps) {
+		return false
+	}
+	s, c := &n.Seen, &n.catchUps[follower.ID]
 	if s.Role != raftdef.Leader || s.Term != c.term || follower.heardAt < c.begun || c.first > s.Base+n.mostKept {
 		return false
 	}

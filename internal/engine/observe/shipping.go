@@ -24,7 +24,7 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
-	n.catchUp.noteChunk(m, p.w.world.Now())
+	from.noteChunk(to, m, p.w.world.Now())
 	if now.by == was.by && now.term == was.term && now.index == was.index {
 		n.shipping.changed = now.changed
 		return // the boot stays that in which it began: of a later one the leader may have yet to hear
