@@ -81,8 +81,8 @@ func (q *Quorum) quorum(c *raftdef.Configuration) bool {
 
 // Obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".
 func (q *Quorum) Obstacle() Exemption {
-	if e := q.lacksQuorum(); e != "" {
-		return e
+	if q.lacksQuorum() {
+		return exemptNoQuorum
 	}
 	ids := q.healthy()
 	for _, a := range ids {
@@ -98,13 +98,9 @@ func (q *Quorum) Obstacle() Exemption {
 	return ""
 }
 
-// lacksQuorum returns the reason why the nodes are no quorum that has its data, or "".
-func (q *Quorum) lacksQuorum() Exemption {
-	if len(q.Nodes) == 0 || !q.quorum(q.Watch.Members.Configuration) {
-		return exemptNoQuorum
-	}
-	e, _ := q.missingQuorum()
-	return e
+// lacksQuorum reports whether the nodes are no quorum that has its data.
+func (q *Quorum) lacksQuorum() bool {
+	return len(q.Nodes) == 0 || !q.quorum(q.Watch.Members.Configuration) || q.missingQuorum() != ""
 }
 
 // faulty reports whether a node has an unhealthy disk or clock.
@@ -160,30 +156,22 @@ func (env *Env) timely(from, to raftdef.NodeID) bool {
 	return t.Heartbeat+2*latency+2*sync+run.Timers(from).Late.Max < t.ElectionMin && spread > 0 && spread >= 2*announce
 }
 
-// missingQuorum proves from the nodes' own state that they cannot make progress, or returns "".
-func (q *Quorum) missingQuorum() (Exemption, string) {
+// missingQuorum proves from the nodes' own configurations that they are no quorum, or returns "".
+func (q *Quorum) missingQuorum() string {
 	w, names := q.Watch, "the quorum "+failure.List(q.Nodes)
 	best := q.mostUpToDate(q.Nodes)
 	// A node must vote for a voter with a better log, even if it does not know it (Raft dissertation §4.1).
 	electable := best.Configuration() != nil && best.Configuration().Voter(best.ID)
-	last := raftdef.Index(0)
 	for _, id := range q.Nodes {
 		n := w.Node(id)
 		c := n.Configuration()
-		if last = max(last, n.Seen.LastIndex); n.Up && (c == nil || n.Shows() != subject.ShowsAll) {
-			last = max(last, w.Commit) // nothing shows that it lacks an entry
-		}
 		outdated := electable && n.Seen.ConfigurationIndex < best.Seen.ConfigurationIndex
 		if c != nil && !q.quorum(c) && !outdated {
-			return exemptNoQuorum, fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
+			return fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
 				n.Seen.ConfigurationIndex, id, c, names)
 		}
 	}
-	if last < w.Commit {
-		return exemptDataLost, fmt.Sprintf("no quorum has its data: entry %d was committed, and the logs of %s end at %d",
-			w.Commit, names, last)
-	}
-	return "", ""
+	return ""
 }
 
 // mostUpToDate returns the node whose log the others have to vote for.

@@ -28,7 +28,7 @@ func (q *Quorum) selectQuorum() bool {
 			tried = append(tried, group...)
 			q.narrow(group, members, running)
 			switch leader := q.Watch.Leader(); {
-			case q.lacksQuorum() != "":
+			case q.lacksQuorum():
 			case q.hindrance == "":
 				return true
 			case slices.Contains(q.outsiders, leader) && q.disturbs(leader): // the group has no reason to replace it

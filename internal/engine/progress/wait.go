@@ -84,8 +84,8 @@ func (p *Check) await(fixed bool) bool {
 			p.within += w.extension()
 		}
 	}
-	if e, why := p.missingQuorum(); e != "" {
-		p.giveUp(e, why)
+	if why := p.missingQuorum(); why != "" {
+		p.giveUp(exemptNoQuorum, why)
 		return true
 	}
 	if p.restartAborted() || p.HurryOddNode() { // a fault has outlasted the healing, so the wait starts again

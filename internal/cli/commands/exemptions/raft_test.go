@@ -92,7 +92,18 @@ var changes = map[string]change{
 	"empty-log-waits-for-all": ignores(raftdef.MsgRequestVote, func(n *node, _ *raftdef.Message) bool {
 		return n.Core().Status().LastIndex == 0 && len(n.heard) < 2
 	}),
-	"has-no-api": {request: func(*node, nodeenv.ClientID, *kv.Request) bool { return true }},
+	"short-rpc-deadline": {
+		declare: func(s *subject.Subject) { s.Declared.Cluster.MaxLatency = 15 * time.Millisecond },
+		receive: func(n *node, m *raftdef.Message) bool {
+			return m.Kind == raftdef.MsgAppendReply && n.roundTrip > 35*time.Millisecond
+		},
+	},
+	"gives-up-on-slow-requests": {request: func(n *node, _ nodeenv.ClientID, _ *kv.Request) bool {
+		return 2*n.roundTrip > n.timeouts.ElectionMax
+	}},
+	// The leader never lowers matchIndex, as in the paper, and a follower that has lost entries keeps running.
+	"keeps-match-index": {send: func(_ *node, m *raftdef.Message) { m.Append.Acknowledged = 0 }},
+	"has-no-api":        {request: func(*node, nodeenv.ClientID, *kv.Request) bool { return true }},
 	"reads-locally": {request: func(n *node, c nodeenv.ClientID, q *kv.Request) bool {
 		return q.Op == kv.Get && n.answer(c, q, n.Store().Get(q.Key))
 	}},
@@ -203,6 +214,8 @@ type node struct {
 	announced raftdef.Index
 	// heard holds the time of each peer's latest message.
 	heard map[raftdef.NodeID]time.Duration
+	// askedAt is the time of its latest vote request, and roundTrip the time that a reply took.
+	askedAt, roundTrip time.Duration
 	// inbox holds the messages that a concealed fault delays.
 	inbox []delayed
 }
@@ -219,6 +232,9 @@ func (n *node) answer(c nodeenv.ClientID, q *kv.Request, value string) (consumed
 func (n *node) Receive(from raftdef.NodeID, message nodeenv.Message) {
 	n.heard[from] = n.env.Now()
 	m := message.(*raftdef.Message)
+	if m.Kind == raftdef.MsgVoteReply {
+		n.roundTrip = n.env.Now() - n.askedAt
+	}
 	if !slices.ContainsFunc(n.changes, func(c change) bool { return c.receive != nil && c.receive(n, m) }) {
 		n.Replica.Receive(from, m)
 	}
@@ -237,6 +253,9 @@ type editingEnv struct {
 }
 
 func (e editingEnv) Send(to raftdef.NodeID, m nodeenv.Message) {
+	if m.(*raftdef.Message).Kind == raftdef.MsgRequestVote {
+		e.n.askedAt = e.Now()
+	}
 	for _, c := range e.n.changes {
 		if c.send != nil {
 			c.send(e.n, m.(*raftdef.Message))
