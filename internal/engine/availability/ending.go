@@ -64,7 +64,8 @@ type Run struct {
 
 // Summarize ends the recording, and returns the measurements from time 0 to now. [Recorder.Complete] adds the rest.
 func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
-	r.clients, r.leaderless = *measure.ClientsOf(r.meter), r.meter.Run(now).Leaderless
+	totals := r.meter.Run(now)
+	r.clients, r.leaderless, r.downtime = *measure.ClientsOf(r.meter), totals.Leaderless, totals.Downtime
 	c := &r.clients
 	s := &Summary{Runs: 1, Requests: c.Requests, Answered: c.Answered, Refused: c.Refused, Latency: c.Latency}
 	closed := func(service Service, w measure.Waits, to time.Duration) (longest Wait, share Share) {

@@ -41,7 +41,7 @@ type Figures struct {
 	// FirstLeader is open for a run without any leader, and Leaderless for one that ends without a leader.
 	FirstLeader Figure[time.Duration] `json:"first_leader_ns,omitzero"`
 	Leaderless  Figure[time.Duration] `json:"leaderless_ns,omitzero"`
-	// Downtime, Unread and Unserved are those of [measure.Window].
+	// Downtime, Unread and Unserved are those of [measure.Window]. Downtime ends with the duration at the latest.
 	Downtime Figure[time.Duration] `json:"downtime_ns,omitzero"`
 	Unread   Figure[time.Duration] `json:"without_read_ns,omitzero"`
 	Unserved Figure[time.Duration] `json:"client_unserved_ns,omitzero"`
@@ -93,7 +93,7 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 		}
 	}
 	if s.Writes.Time > 0 {
-		f.Downtime = period(w.Downtime, "")
+		f.Downtime = period(r.downtime, "")
 	}
 	if s.Reads.Time > 0 {
 		f.Unread = period(w.Unread, "")

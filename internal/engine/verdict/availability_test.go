@@ -122,6 +122,7 @@ func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
 		{"clients: {count: 1, mix: {get: 100%}}", first + `longest without a read \d+ms; slowest`},
 		{"network: {loss: 100%}", `^no leader in 6s \(seed 1\)$`},
 		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `then longest without a write [23][\d.]*s \(from t=[23].* given up`},
+		{twoClients + "timeline: [{at: 3s, disk: {sync: 1m}}]", `longest without a write [23][\d.]*s \(from t=[23]`},
 		{"timeline: [{at: 3s, crash: all}]", first + `no leader for 3s of 6s, and none at the end .*n3 ended out of service`},
 		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `; up to \d\d elections`},
 		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `requests refused in all$`},
