@@ -1,7 +1,5 @@
 package fault
 
-import "strings"
-
 // TimerEffect says how a kind of fault can change the moment at which a correct node's timer fires.
 type TimerEffect uint8
 
@@ -41,50 +39,20 @@ type Properties struct {
 }
 
 var kinds = map[string]Properties{
-	// Nodes.
-	"crash":     {Timers: KeepsTimers, Stops: true},
-	"pause":     {Timers: KeepsTimers, Stops: true},
-	"restart":   {Timers: KeepsTimers, Repairs: true},
-	"configure": {Timers: KeepsTimers},
-	"stop":      {Timers: ShutsDown, Stops: true},
-	"upgrade":   {Timers: MayCauseElection, Stops: true},
-	"wipe":      {Timers: MayCauseElection, Stops: true},
-	"move":      {Timers: MayCauseElection},
-	"run":       {Timers: MayCauseElection},
-
 	// Links.
-	"partition": {Timers: KeepsTimers, Obstruction: ObstructsLinks, Stops: true},
-	"cut":       {Timers: KeepsTimers, Stops: true},
-	"hold":      {Timers: KeepsTimers, Stops: true},
-	"heal":      {Timers: KeepsTimers, Obstruction: ObstructsNothing, Repairs: true},
-	Network:     {Timers: KeepsTimers},
 	"loss":      {Timers: KeepsTimers},
 	"duplicate": {Timers: KeepsTimers},
 	"reset":     {Timers: KeepsTimers},
 
-	// Time. The activity checks follow each clock's steps and drift themselves.
-	Clock:     {Timers: KeepsTimers, Obstruction: ObstructsNothing},
-	Timers:    {Timers: KeepsTimers},
-	Timeouts:  {Timers: KeepsTimers},
-	"timeout": {Timers: KeepsTimers},
-
 	// Disks, threads and state machines.
-	Disk:           {Timers: DelaysTimers, Stops: true, BacksOff: true},
 	"rot":          {Timers: DelaysTimers},
 	"slow-disk":    {Timers: KeepsTimers},
-	"apply":        {Timers: DelaysTimers},
 	"thread-delay": {Timers: DelaysTimers},
 	ThreadStall:    {Timers: DelaysTimers},
 	SyncStall:      {Timers: DelaysTimers},
 
-	// Work for the cluster, and marks.
-	"transfer": {Timers: MayCauseElection, Obstruction: ObstructsNothing},
-	"join":     {Timers: MayCauseElection, Obstruction: ObstructsNothing},
-	"remove":   {Timers: MayCauseElection, Obstruction: ObstructsNothing},
-	"snapshot": {Timers: DelaysTimers, Obstruction: ObstructsNothing},
-	"burst":    {Timers: DelaysTimers, Obstruction: ObstructsNothing, Passive: true},
-	"await":    {Timers: KeepsTimers, Obstruction: ObstructsNothing, Passive: true},
-	Activity:   {Timers: KeepsTimers, Obstruction: ObstructsNothing, Passive: true},
+	// Marks.
+	Activity: {Timers: KeepsTimers, Obstruction: ObstructsNothing, Passive: true},
 
 	// Traits of the odd node.
 	"compacts-early":  {Timers: DelaysTimers},
@@ -98,14 +66,8 @@ var kinds = map[string]Properties{
 	"hears-nothing":   {Timers: KeepsTimers},
 }
 
-// PropertiesOf returns the properties of a [Fault].Kind. It ignores an argument, as in "run defrag".
-func PropertiesOf(kind string) Properties {
-	verb, _, _ := strings.Cut(kind, " ")
-	return kinds[verb]
-}
-
-// Known reports whether a kind without an argument has a row in the table of properties.
-func Known(kind string) bool {
-	_, ok := kinds[kind]
-	return ok
+// Unscripted returns the properties of a kind that is no verb of the scenario language. A verb's row has its own.
+func Unscripted(kind string) (p Properties, known bool) {
+	p, known = kinds[kind]
+	return p, known
 }

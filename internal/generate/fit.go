@@ -270,30 +270,11 @@ func selectors(action script.Action) []script.Selector {
 	switch a := action.(type) {
 	case script.Partition:
 		return slices.Clone(a.Groups)
-	case script.SetNetwork:
-		if a.From != nil && a.To != nil {
-			return []script.Selector{*a.From, *a.To}
-		}
-	case script.Cut:
-		return []script.Selector{a.From, a.To}
-	case script.Hold:
-		return []script.Selector{a.From, a.To}
-	case script.Transfer:
-		return []script.Selector{a.To}
-	case script.Crash:
-		return []script.Selector{a.Nodes}
-	case script.Restart:
-		return []script.Selector{a.Nodes}
-	case script.Pause:
-		return []script.Selector{a.Nodes}
-	case script.Wipe:
-		return []script.Selector{a.Nodes}
-	case script.FireTimeout:
-		return []script.Selector{a.Nodes}
-	case script.Snapshot:
-		return []script.Selector{a.Nodes}
+	case script.Await: // other entries depend on it
+		return nil
 	}
-	return nil
+	from, to, _ := script.EndsOf(action)
+	return []script.Selector{script.TargetOf(action), from, to}
 }
 
 // highestNode returns how many nodes must exist for the selectors to be valid.

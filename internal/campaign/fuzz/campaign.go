@@ -14,7 +14,6 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/engine/verdict"
-	"raftsim/internal/fault"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
@@ -173,7 +172,7 @@ func (c *Campaign) account(r *scenarios.Result) {
 
 // isInjected reports whether an action has disturbed the cluster. Waiting for an event and sending requests do not.
 func isInjected(f scenarios.Fault) bool {
-	return f.Fired > 0 && !fault.PropertiesOf(f.Kind).Passive
+	return f.Fired > 0 && !script.PropertiesOf(f.Kind).Passive
 }
 
 // unordered records a canceled run, or a run that finished behind one.

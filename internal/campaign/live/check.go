@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -76,8 +77,6 @@ func ignored(f scenarios.File, seed uint64) []string {
 // impossible says why an action cannot be done to a real node, "" when it can.
 func impossible(a script.Action) string {
 	switch a := a.(type) {
-	case script.SetClock:
-		return "clock: real nodes share the machine's clock, which raftsim does not change"
 	case script.Await:
 		if a.Event == script.EventUnsyncedSend {
 			return "await: raftsim cannot observe the unsynced writes of a real disk"
@@ -87,31 +86,10 @@ func impossible(a script.Action) string {
 		}
 	case script.Run, script.Stop, script.Upgrade, script.Move:
 		return a.Verb() + ": this action needs a simulated server; use run --server raftd"
-	case script.Configure:
-		return "configure: real nodes keep their options for the whole run; use raftsim run"
-	case script.SetApply:
-		return "apply: the state machine of a real node cannot be slowed down"
-	case script.SetTimers:
-		return "timers: raftsim cannot control the timers of a real node"
-	case script.SetDisk:
-		what := "slow"
-		switch {
-		case a.Full:
-			what = "full"
-		case a.FailSyncs || a.Errors != 0:
-			what = "failing"
-		case a.Stall != "":
-			return "disk: raftsim cannot stall the files of real nodes"
-		case a.Copied:
-			return "disk: raftsim does not modify the disks of real nodes"
-		case a.Crashes > 0:
-			return "disk: raftsim cannot observe when a write to a real disk starts or ends"
-		case a.Unsynced != script.FateDrawn:
-			what = "lossy"
-		}
-		return "disk: raftsim cannot make a real disk " + what
-	case script.RotDisk:
-		return "disk: raftsim cannot corrupt a real disk"
+	}
+	if !script.VerbOf(a).Has(script.Live) {
+		return fmt.Sprintf("%s: real nodes support only %s; use raftsim run",
+			a.Verb(), phrase.And(script.VerbsWith(script.Live)))
 	}
 	return ""
 }

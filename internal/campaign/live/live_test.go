@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/campaign/live"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/internal/util/testcache"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
@@ -281,13 +282,14 @@ expect:
 	for _, e := range errs {
 		said = append(said, strings.Split(e.Error(), "\n")[0])
 	}
+	supported := ": real nodes support only " + phrase.And(script.VerbsWith(script.Live)) + "; use raftsim run"
 	require.Equal(t, []string{
 		"test.yaml: mutant: figure-8 exists only in the simulator; real nodes run the unmutated core",
-		"test.yaml:6:5: clock: real nodes share the machine's clock, which raftsim does not change",
-		"test.yaml:9:5: timers: raftsim cannot control the timers of a real node",
-		"test.yaml:11:5: disk: raftsim cannot make a real disk full",
-		"test.yaml:14:5: disk: raftsim cannot make a real disk slow",
-		"test.yaml:20:9: disk: raftsim cannot corrupt a real disk",
+		"test.yaml:6:5: clock" + supported,
+		"test.yaml:9:5: timers" + supported,
+		"test.yaml:11:5: disk" + supported,
+		"test.yaml:14:5: disk" + supported,
+		"test.yaml:20:9: disk" + supported,
 		"test.yaml:28:5: violates: real nodes are not deterministic, so a violation cannot be expected",
 	}, said)
 

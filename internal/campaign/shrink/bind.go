@@ -86,8 +86,10 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		}
 		return b, true
 	}
-	switch a := e.Action.(type) {
-	case script.Partition:
+	_, partitions := e.Action.(script.Partition)
+	_, _, onLinks := script.EndsOf(e.Action)
+	switch a := e.Action; {
+	case partitions:
 		if len(st.Groups) < 2 {
 			return b, false
 		}
@@ -97,18 +99,18 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		}
 		b.Action = script.Partition{Groups: groups, Clients: st.Clients}
 		return b, true
-	case script.Cut, script.Hold, script.SetNetwork:
+	case onLinks:
 		if len(st.Groups) < 2 || len(st.Groups[0]) == 0 || len(st.Groups[1]) == 0 {
 			return b, false
 		}
 		if len(st.Groups[0]) == 1 && slices.Equal(st.Groups[0], st.Groups[1]) {
 			return b, false // a node has no link to itself
 		}
-		b.Action = withEnds(a, nodes(st.Groups[0]), nodes(st.Groups[1]))
+		b.Action = script.WithEnds(a, nodes(st.Groups[0]), nodes(st.Groups[1]))
 		return b, true
 	default:
 		if len(st.Nodes) > 0 {
-			b.Action = withNodes(a, st.Nodes)
+			b.Action = script.WithTarget(a, nodes(st.Nodes))
 		}
 		if j, ok := b.Action.(script.Join); ok && len(st.Groups) > 0 {
 			if j.InsteadOf = nil; len(st.Groups[0]) > 0 {
@@ -161,115 +163,12 @@ func named(sel script.Selector) ([]raftdef.NodeID, bool) {
 	return nil, false
 }
 
-// endsOf are both ends of the links that an action is about; ok is false for any other action.
-func endsOf(a script.Action) (from, to script.Selector, ok bool) {
-	switch a := a.(type) {
-	case script.Cut:
-		return a.From, a.To, true
-	case script.Hold:
-		return a.From, a.To, true
-	case script.SetNetwork:
-		if a.From != nil {
-			return *a.From, *a.To, true
-		}
+// nodesOf returns the named nodes on which an action acts, or nil. An await only observes its nodes.
+func nodesOf(a script.Action) (ids []raftdef.NodeID) {
+	if _, observes := a.(script.Await); !observes {
+		ids, _ = named(script.TargetOf(a))
 	}
-	return from, to, false
-}
-
-// withEnds returns a link action with different endpoints and otherwise unchanged.
-func withEnds(a script.Action, from, to script.Selector) script.Action {
-	switch a := a.(type) {
-	case script.Cut:
-		a.From, a.To = from, to
-		return a
-	case script.Hold:
-		a.From, a.To = from, to
-		return a
-	case script.SetNetwork:
-		a.From, a.To = &from, &to
-		return a
-	}
-	return a
-}
-
-// withNodes is an action for these nodes, where it is for one group of them and says so itself.
-func withNodes(a script.Action, ids []raftdef.NodeID) script.Action {
-	switch a := a.(type) {
-	case script.Crash:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Restart:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Pause:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Wipe:
-		a.Nodes = nodes(ids)
-		return a
-	case script.FireTimeout:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Transfer:
-		a.To = nodes(ids[:1])
-		return a
-	case script.Join:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Remove:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Snapshot:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Stop:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Move:
-		a.Nodes = nodes(ids)
-		return a
-	case script.Upgrade:
-		a.Nodes = nodes(ids)
-		return a
-	}
-	return a
-}
-
-// nodesOf are the nodes that an action names for itself, nil where it is not for one group of named nodes.
-func nodesOf(a script.Action) []raftdef.NodeID {
-	ids, _ := named(selectorOf(a))
 	return ids
-}
-
-// selectorOf returns the selector of an action that is for one group of nodes, or else the zero value.
-func selectorOf(a script.Action) (sel script.Selector) {
-	switch a := a.(type) {
-	case script.Crash:
-		sel = a.Nodes
-	case script.Restart:
-		sel = a.Nodes
-	case script.Pause:
-		sel = a.Nodes
-	case script.Wipe:
-		sel = a.Nodes
-	case script.FireTimeout:
-		sel = a.Nodes
-	case script.Transfer:
-		sel = a.To
-	case script.Join:
-		sel = a.Nodes
-	case script.Remove:
-		sel = a.Nodes
-	case script.Snapshot:
-		sel = a.Nodes
-	case script.Stop:
-		sel = a.Nodes
-	case script.Move:
-		sel = a.Nodes
-	case script.Upgrade:
-		sel = a.Nodes
-	}
-	return sel
 }
 
 // sortTimeline puts entries into the order in which a file is read.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -23,7 +22,7 @@ func faultKinds(sc *script.Scenario) []string {
 		kinds = append(kinds, networkKind)
 	}
 	for _, e := range sc.Timeline {
-		if p := fault.PropertiesOf(e.Action.Verb()); !p.Passive && !p.Repairs {
+		if p := script.PropertiesOf(e.Action.Verb()); !p.Passive && !p.Repairs {
 			kinds = append(kinds, e.Action.Verb())
 		}
 	}

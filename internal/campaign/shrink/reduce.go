@@ -72,7 +72,8 @@ func (s *shrinker) dropPicked(i int) {
 	}
 	for k := len(nodesOf(entry().Action)) - 1; k >= 0; k-- {
 		if ids := nodesOf(entry().Action); len(ids) > 1 && k < len(ids) {
-			change(func(e *script.Entry) { e.Action = withNodes(e.Action, slices.Delete(slices.Clone(ids), k, k+1)) })
+			fewer := nodes(slices.Delete(ids, k, k+1))
+			change(func(e *script.Entry) { e.Action = script.WithTarget(e.Action, fewer) })
 		}
 	}
 	if !script.GoesWithOn(entry().Action) {
@@ -90,7 +91,7 @@ func (s *shrinker) dropPicked(i int) {
 // dropEnds takes nodes out of the ends of a cut or hold, if the entry is one.
 func (s *shrinker) dropEnds(i int) {
 	ends := func() (ids [2][]raftdef.NodeID) {
-		from, to, _ := endsOf(s.now.Scenario.Timeline[i].Action)
+		from, to, _ := script.EndsOf(s.now.Scenario.Timeline[i].Action)
 		ids[0], _ = named(from)
 		ids[1], _ = named(to)
 		return ids
@@ -104,7 +105,7 @@ func (s *shrinker) dropEnds(i int) {
 			ids[end] = slices.Delete(slices.Clone(ids[end]), k, k+1)
 			c := s.changed()
 			e := &c.Timeline[i]
-			e.Action = withEnds(e.Action, nodes(ids[0]), nodes(ids[1]))
+			e.Action = script.WithEnds(e.Action, nodes(ids[0]), nodes(ids[1]))
 			s.try(c)
 		}
 	}
@@ -160,27 +161,17 @@ func (s *shrinker) endingAt(end time.Duration) *script.Scenario {
 	}
 	c.Expect = c.Expect[:0]
 	for _, e := range s.now.Scenario.Expect {
-		switch want := e.Want.(type) {
-		case script.LeaderElected:
-			want.By.At = min(want.By.At, end)
-			e.Want = want
-		case script.Members:
-			want.By.At = min(want.By.At, end)
-			e.Want = want
-		case script.Lag:
-			want.To = min(want.To, end)
-			e.Want = want
-		case script.LeaderIs:
-			want.To = min(want.To, end)
-			e.Want = want
-		case script.Timing:
-			want.To = min(want.To, end)
-			e.Want = want
+		p := script.PeriodOf(e.Want)
+		switch e.Want.(type) {
+		case script.LeaderElected, script.Members:
+			p.By.At = min(p.By.At, end)
 		case script.Counts:
-			if want.To > end {
+			if p.To > end {
 				continue
 			}
 		}
+		p.To = min(p.To, end)
+		e.Want = script.WithPeriod(e.Want, p)
 		c.Expect = append(c.Expect, e)
 	}
 	return c

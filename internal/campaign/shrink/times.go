@@ -83,30 +83,13 @@ func (s *shrinker) advanced(from, by time.Duration) *script.Scenario {
 
 // movedWant returns an expectation with its times mapped. A window in which something is counted keeps its length.
 func movedWant(want script.Want, move func(time.Duration) time.Duration) script.Want {
-	switch w := want.(type) {
-	case script.LeaderElected:
-		w.By.At = move(w.By.At)
-		return w
-	case script.Members:
-		w.By.At = move(w.By.At)
-		return w
-	case script.NoLeader:
-		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
-		return w
-	case script.Lag:
-		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
-		return w
-	case script.LeaderIs:
-		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
-		return w
-	case script.Timing:
-		w.From, w.To = move(w.From), move(w.To)
-		return w
-	case script.Counts:
-		w.From, w.To = move(w.From), move(w.From)+w.To-w.From
-		return w
+	p := script.PeriodOf(want)
+	length := p.To - p.From
+	p.By.At, p.From, p.To = move(p.By.At), move(p.From), move(p.To)
+	if _, counts := want.(script.Counts); counts {
+		p.To = p.From + length
 	}
-	return want
+	return script.WithPeriod(want, p)
 }
 
 // round brings times to round numbers, the roundest that can be had.

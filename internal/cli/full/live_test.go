@@ -127,7 +127,7 @@ func TestSignalEndsLive(t *testing.T) {
 func TestLiveRefuses(t *testing.T) {
 	inFolder(t, map[string]string{"bad.yaml": "name: bad\n"})
 	for file, says := range map[string]string{
-		"rotten-log":         "scenarios/rotten-log.yaml:32:5: disk: raftsim cannot corrupt a real disk\n",
+		"rotten-log":         "scenarios/rotten-log.yaml:32:5: disk: real nodes support only crash, restart, ",
 		"lease-beyond-bound": "lease-beyond-bound.yaml cannot run with real nodes; use raftsim run to simulate it\n",
 		"bad.yaml":           "bad.yaml:1:1: duration is missing\n",
 	} {

@@ -1,13 +1,16 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -65,36 +68,33 @@ func describeOutcome(
 	return fmt.Sprintf("%s, %s of cluster time: %s", runs, console.Roughly(virtual), strings.Join(parts, ", "))
 }
 
-// wentWrong has the words for each kind of fault or change in a summary, the most disruptive first.
-var wentWrong = []struct{ kind, one, several string }{
-	{"crash", "crash", "crashes"},
-	{"wipe", "wiped disk", "wiped disks"},
-	{"disk", "disk fault", "disk faults"},
-	{"rot", "damaged file", "damaged files"},
-	{"upgrade", "upgrade", "upgrades"},
-	{"move", "new address", "new addresses"},
-	{"stop", "graceful stop", "graceful stops"},
-	{"partition", "partition", "partitions"},
-	{"cut", "cut link", "cut links"},
-	{"pause", "pause", "pauses"},
-	{"timeouts", "timeout change", "timeout changes"},
-	{"join", "join", "joins"},
-	{"remove", "removal", "removals"},
-	{"transfer", "leadership transfer", "leadership transfers"},
-	{"run", "operator action", "operator actions"},
-	{"clock", "clock fault", "clock faults"},
-	{"message lost", "lost message", "lost messages"},
-	{"message repeated", "duplicated message", "duplicated messages"},
-	{"message overtaken", "reordered message", "reordered messages"},
-	{"timeout", "forced timeout", "forced timeouts"},
-	{"timers", "timer fault", "timer faults"},
-	{"hold", "message hold", "message holds"},
-	{"thread-stall", "thread stall", "thread stalls"},
-	{"network", "link change", "link changes"},
-	{"apply", "slow state machine", "slow state machines"},
-	{"configure", "setting change", "setting changes"},
-	{"snapshot", "forced snapshot", "forced snapshots"},
+// byDisruption orders the kinds of fault in a summary. Any others follow.
+var byDisruption = []string{
+	"crash", "wipe", "disk", "rot", "upgrade", "move", "stop", "partition", "cut", "pause", "timeouts", "join", "remove",
+	"transfer", "run", "clock", "message lost", "message repeated", "message overtaken", "timeout", "timers", "hold",
+	"thread-stall", "network", "apply", "configure",
 }
+
+type faultNoun struct{ kind, one, several string }
+
+// wentWrong has the words for each kind of fault or change in a summary, the most disruptive first.
+var wentWrong = func() []faultNoun {
+	nouns := []faultNoun{
+		{"rot", "damaged file", "damaged files"},
+		{"message lost", "lost message", "lost messages"},
+		{"message repeated", "duplicated message", "duplicated messages"},
+		{"message overtaken", "reordered message", "reordered messages"},
+		{"thread-stall", "thread stall", "thread stalls"},
+	}
+	for _, v := range script.Verbs() {
+		if v.Noun != "" {
+			nouns = append(nouns, faultNoun{v.Key, v.Noun, cmp.Or(v.Plural, v.Noun+"s")})
+		}
+	}
+	rank := func(n faultNoun) int { return cmp.Or(slices.Index(byDisruption, n.kind)+1, len(nouns)) }
+	slices.SortStableFunc(nouns, func(a, b faultNoun) int { return rank(a) - rank(b) })
+	return nouns
+}()
 
 // whatWentWrong says in one line what the runs of a sweep had to cope with.
 func whatWentWrong(faults []scenarios.Fault) string { return describeFaults(faults, 4) }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
@@ -52,7 +53,7 @@ func (m *Monitor) calmApartFrom(nodes []raftdef.NodeID, harmless func(*fault.Fau
 		c.since = max(c.since, m.cluster.BootedAt(id)+m.timing.Startup, m.clocks[id].disturbed)
 	}
 	for _, f := range m.world.Faults().All() {
-		backsOff := m.timing.Connects || fault.PropertiesOf(f.Kind).BacksOff
+		backsOff := m.timing.Connects || script.PropertiesOf(f.Kind).BacksOff
 		switch {
 		case !f.Open() && f.End.At <= c.since && !backsOff, !obstructs(f, nodes), harmless != nil && harmless(f):
 			continue
@@ -93,7 +94,7 @@ func obstructs(f *fault.Fault, nodes []raftdef.NodeID) bool {
 	if slices.ContainsFunc(nodes, func(id raftdef.NodeID) bool { return fault.Separates(f, nodes[0], id) }) {
 		return true
 	}
-	scope := fault.PropertiesOf(f.Kind).Obstruction
+	scope := script.PropertiesOf(f.Kind).Obstruction
 	if scope == fault.ObstructsNothing || scope == fault.ObstructsLinks && len(f.Links) == 0 {
 		return false
 	}

@@ -40,22 +40,8 @@ func (p *Play) names() bool {
 	}
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if e.phase != active && e.phase != done {
-			continue
-		}
-		switch a := e.Action.(type) {
-		case script.SetNetwork:
-			if a.Change.Some.Messages != "" {
-				return true
-			}
-		case script.Cut:
-			if len(a.Messages) > 0 {
-				return true
-			}
-		case script.Hold:
-			if len(a.Messages) > 0 {
-				return true
-			}
+		if (e.phase == active || e.phase == done) && faultmodel.Feature(e.Action) == subject.NamedRPCs {
+			return true
 		}
 	}
 	return false

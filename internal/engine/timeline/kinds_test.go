@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
 )
 
@@ -35,11 +37,13 @@ func TestEveryKindOfFaultHasProperties(t *testing.T) {
 	}
 	require.Subset(t, kinds, []string{"configure", "thread-delay", "loss", "rot"}, "the pattern misses an injector")
 	for _, kind := range kinds {
-		assert.True(t, fault.Known(kind), "add %s to internal/fault/kinds.go", kind)
+		_, unscripted := fault.Unscripted(kind)
+		assert.NotEqual(t, unscripted, slices.Contains(script.VerbsWith(0), kind),
+			"%s needs one row, in script/verbs.go or fault/kinds.go", kind)
 	}
 }
 
 func TestKindWithArgumentHasPropertiesOfItsVerb(t *testing.T) {
-	require.Equal(t, fault.MayCauseElection, fault.PropertiesOf("run defrag").Timers)
-	require.Equal(t, fault.ObstructsNothing, fault.PropertiesOf("await elected").Obstruction)
+	require.Equal(t, fault.MayCauseElection, script.PropertiesOf("run defrag").Timers)
+	require.Equal(t, fault.ObstructsNothing, script.PropertiesOf("await elected").Obstruction)
 }

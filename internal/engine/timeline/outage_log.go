@@ -105,7 +105,7 @@ func (l *outageLog) settled(o *outage.Outage) bool {
 		if f.Kind == (script.Transfer{}).Verb() && !f.Open() {
 			return f.End.At+o.Timing.Round() > l.elected.At
 		}
-		effect := fault.PropertiesOf(f.Kind).Timers
+		effect := script.PropertiesOf(f.Kind).Timers
 		return effect == fault.MayCauseElection || effect == fault.ShutsDown
 	})
 	return !requested && !activities.HandedOverSince(l.elected.Event) && observe.PredictsElections(l.p.Watch) &&
@@ -118,7 +118,7 @@ func (l *outageLog) settled(o *outage.Outage) bool {
 func (l *outageLog) shouldHaveLasted(t *outage.Timing) bool {
 	now, under := l.p.World.Now(), l.p.subject
 	recent := slices.ContainsFunc(l.p.World.Faults().All(), func(f *fault.Fault) bool {
-		return !fault.PropertiesOf(f.Kind).Passive && now-max(f.Start.At, f.End.At) <= t.Heartbeat+3*t.Delay
+		return !script.PropertiesOf(f.Kind).Passive && now-max(f.Start.At, f.End.At) <= t.Heartbeat+3*t.Delay
 	})
 	keepsUp := t.Heartbeat*3/2+2*t.Delay+t.Tick < t.ElectionMin || under != nil && under.Timing.Fixed()
 	return keepsUp && !recent && now-l.elected.At > t.Exchange()

@@ -9,7 +9,8 @@ import (
 )
 
 // bindPartition resolves the groups of a partition. The unselected nodes form one more group.
-func (t *timeline) bindPartition(e *entry, a script.Partition) bool {
+func (t *timeline) bindPartition(e *entry) bool {
+	a := e.Action.(script.Partition)
 	b := t.p.bind(e.site(), anyNode)
 	e.groups, e.clients = e.groups[:0], nil
 	shared := map[string][]raftdef.NodeID{}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
@@ -35,7 +36,7 @@ func (n *Node) calmSince(stops bool) time.Duration {
 // start a transfer, which lasts for up to one timeout (dissertation §3.10).
 func (n *Node) disturbedBy(f *fault.Fault, stops bool) (disturbs bool, lasting time.Duration) {
 	targeted := slices.Contains(f.Nodes, n.id)
-	switch fault.PropertiesOf(f.Kind).Timers {
+	switch script.PropertiesOf(f.Kind).Timers {
 	case fault.DelaysTimers:
 		return targeted && (f.Kind != fault.Disk || n.m.world.DiskFaults(n.id) > 0), 0
 	case fault.ShutsDown:
@@ -81,7 +82,7 @@ func (n *Node) reachableSince(peer raftdef.NodeID) (since time.Duration) {
 
 func comesBetween(f *fault.Fault, a, b raftdef.NodeID) bool {
 	isEnd := func(id raftdef.NodeID) bool { return id == a || id == b }
-	switch kind := fault.PropertiesOf(f.Kind); {
+	switch kind := script.PropertiesOf(f.Kind); {
 	case kind.Passive, f.Kind == fault.Timeouts && f.Start.At == 0: // a node's first timeouts are its configuration
 		return false
 	case len(f.Links) > 0 || kind.Obstruction == fault.ObstructsLinks:

@@ -9,31 +9,6 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// faultOfVerb covers the actions that always inject the same kind of fault.
-var faultOfVerb = map[string]subject.Fault{
-	"crash":     subject.FaultCrash,
-	"restart":   subject.FaultCrash,
-	"pause":     subject.FaultPause,
-	"partition": subject.FaultPartition,
-	"cut":       subject.FaultPartition,
-	"heal":      subject.FaultPartition,
-	"hold":      subject.FaultDelay,
-	"clock":     subject.FaultClock,
-	"timeout":   subject.FaultTimeout,
-	"timeouts":  subject.FaultTimeout,
-	"timers":    subject.FaultTimeout,
-	"apply":     subject.FaultSlowApply,
-	"wipe":      subject.FaultWipe,
-	"join":      subject.FaultMembership,
-	"remove":    subject.FaultMembership,
-	"move":      subject.FaultMembership,
-	"transfer":  subject.FaultTransfer,
-	"snapshot":  subject.FaultSnapshot,
-	"run":       subject.FaultAction,
-	"stop":      subject.FaultStop,
-	"upgrade":   subject.FaultUpgrade,
-}
-
 // Faults returns the kinds of fault that an action injects.
 func Faults(action script.Action) []subject.Fault {
 	var faults []subject.Fault
@@ -58,8 +33,8 @@ func Faults(action script.Action) []subject.Fault {
 	case script.RotDisk:
 		add(subject.FaultCorruption, true)
 	default:
-		f, ok := faultOfVerb[action.Verb()]
-		add(f, ok)
+		class := script.VerbOf(action).Class
+		add(subject.Fault(class), class != "")
 	}
 	return faults
 }
@@ -88,21 +63,6 @@ func Feature(action script.Action) string {
 		if a.Learner {
 			return subject.Learners
 		}
-		return subject.Membership
-	case script.SetApply:
-		return subject.SlowApply
-	case script.Remove, script.Wipe:
-		return subject.Membership
-	case script.Transfer:
-		return subject.Transfer
-	case script.Snapshot:
-		return subject.Snapshots
-	case script.FireTimeout:
-		return subject.Campaign
-	case script.SetTimeouts:
-		return subject.SetTimeouts
-	case script.Configure:
-		return subject.MixedOptions
 	case script.Cut:
 		named = len(a.Messages) > 0
 	case script.Hold:
@@ -113,7 +73,7 @@ func Feature(action script.Action) string {
 	if named {
 		return subject.NamedRPCs
 	}
-	return ""
+	return script.VerbOf(action).Feature
 }
 
 // Features returns the optional features that a scenario's network and timeline require, possibly with duplicates.

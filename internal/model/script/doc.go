@@ -82,7 +82,7 @@
 //	    cut: {from: clients, to: leader}     # drops requests; the reverse drops responses
 //	  - during: 9s..10s
 //	    network: {latency: 50ms..100ms, loss: 20%}
-//	    on: follower               # default all; for network, timeouts, timers, clock, disk, apply, run and configure
+//	    on: follower               # default all
 //	  - during: 10s..12s
 //	    timeouts: {election: 5ms..20ms, heartbeat: 2ms}
 //	  - during: 11s..12s
@@ -211,8 +211,7 @@
 // # Triggers and actions
 //
 // An entry has one trigger (at, during or when) and one action. `during` and `for` require an action that can be
-// undone: crash, pause, wipe, partition, cut, hold, network, timeouts, timers, clock, disk, apply, stop or upgrade. A
-// hold must have an end.
+// undone. A hold must have an end.
 //
 // A join may name a new node, such as n6 in a cluster of five, or one that was wiped or removed. A later join or remove
 // of the same node replaces a change that is still pending. Repeating a pending join keeps its instead_of.

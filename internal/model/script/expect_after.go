@@ -52,49 +52,18 @@ func (r *reader) relative(n *node, want Want) (Want, bool) {
 // From returns the expectation for an await that completes at start, and its last moment, which may exceed the
 // duration. It returns nil for an expectation that has no time to move.
 func (a After) From(start, duration time.Duration) (absolute Want, last time.Duration) {
-	timed := true
-	deadline := func(by *Deadline) {
-		by.At += start
-		last, timed = by.At, !by.End
-	}
-	window := func(from, to *time.Duration) {
-		last = start + cmp.Or(*to, max(duration-start, 1))
-		*from, *to = start+*from, last
-	}
-	either := func(by *Deadline, from, to *time.Duration) {
-		if *to == 0 {
-			deadline(by)
-		} else {
-			window(from, to)
-		}
-	}
-	switch w := a.Want.(type) {
-	case LeaderElected:
-		deadline(&w.By)
-		absolute = w
-	case Members:
-		deadline(&w.By)
-		absolute = w
-	case NoLeader:
-		either(&w.By, &w.From, &w.To)
-		absolute = w
-	case LeaderIs:
-		either(&w.By, &w.From, &w.To)
-		absolute = w
-	case Lag:
-		either(&w.By, &w.From, &w.To)
-		absolute = w
-	case Counts:
-		window(&w.From, &w.To)
-		absolute = w
-	case Timing:
-		window(&w.From, &w.To)
-		absolute = w
-	}
-	if !timed {
+	p := PeriodOf(a.Want)
+	switch {
+	case p.To == 0 && !p.By.End:
+		p.By.At += start
+		last = p.By.At
+	case p.To != 0, p.hasWindow && !p.hasDeadline:
+		last = start + cmp.Or(p.To, max(duration-start, 1))
+		p.From, p.To = start+p.From, last
+	default:
 		return nil, 0
 	}
-	return absolute, last
+	return WithPeriod(a.Want, p), last
 }
 
 // Rounds returns the expectation once for each round of its await, with node(NAME) referring to the same round. It

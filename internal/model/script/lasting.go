@@ -7,7 +7,6 @@ import "slices"
 func IsLastingSetting(e Entry) bool {
 	nodes := Parts(e.On)
 	switch a := e.Action.(type) {
-	case SetTimeouts, SetTimers, SetApply:
 	case SetDisk:
 		if a != (SetDisk{Sync: a.Sync, AnyOrder: a.AnyOrder, Unsynced: a.Unsynced}) {
 			return false
@@ -20,10 +19,10 @@ func IsLastingSetting(e Entry) bool {
 		if a.From != nil {
 			nodes = slices.Concat(Parts(*a.From), Parts(*a.To))
 		}
-	default:
+	case RotDisk:
 		return false
 	}
 	t := &e.Trigger
 	awaited := slices.ContainsFunc(nodes, func(s Selector) bool { return s.Kind == SelAwaited })
-	return t.Kind == At && t.From+t.Spread+t.For == 0 && !awaited
+	return VerbOf(e.Action).Has(Lasting) && t.Kind == At && t.From+t.Spread+t.For == 0 && !awaited
 }

@@ -1,14 +1,9 @@
 package script
 
-import "slices"
-
-// onceVerbs are the actions that once_at applies to.
-var onceVerbs = []string{"join", "remove", "transfer"}
-
 // onceAt reads the node that an entry's request is made at, and reports whether it is valid.
 func (r *reader) onceAt(e *Entry, p pair, verb string) bool {
-	if !slices.Contains(onceVerbs, verb) {
-		r.at(p.pos, "once_at cannot be used with %s, only with %s", verb, join(onceVerbs))
+	if !verbByKey[verb].Has(TakesOnceAt) {
+		r.at(p.pos, "once_at cannot be used with %s, only with %s", verb, join(VerbsWith(TakesOnceAt)))
 		return false
 	}
 	if j, _ := e.Action.(Join); j.InsteadOf != nil || j.Direct || j.Down {

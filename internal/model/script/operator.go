@@ -54,6 +54,14 @@ func (r *reader) run(n *node) (Action, bool) {
 	return Run{name}, ok
 }
 
+// stopping returns the syntax of stop or upgrade.
+func stopping[A Stop | Upgrade]() syntax {
+	return valued(func(r *reader, n *node) (Action, bool) {
+		s, ok := r.stop(n, any(A{}).(Action).Verb())
+		return any(A(s)).(Action), ok
+	}, func(a A) string { return Stop(a).format() }, stopSchema)
+}
+
 // stop reads the value of stop or upgrade: a selector, or a mapping that adds a grace period.
 func (r *reader) stop(n *node, verb string) (s Stop, ok bool) {
 	if n.kind != mapping {

@@ -3,9 +3,13 @@ package script
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/google/jsonschema-go/jsonschema"
 )
+
+// valueSchema lets a row describe its value without importing the library, which no run may use.
+type valueSchema = jsonschema.Schema
 
 // property is a key of a mapping, in the order in which editors show them.
 type property struct {
@@ -32,6 +36,30 @@ func add(s *jsonschema.Schema, properties ...property) {
 		s.PropertyOrder = append(s.PropertyOrder, p.key)
 	}
 }
+
+// someOf is a mapping with at least one of these keys.
+func someOf(properties ...property) *jsonschema.Schema {
+	s := object("", properties...)
+	s.MinProperties = new(1)
+	return s
+}
+
+// showAfter makes editors and the manual show a key after a related one.
+func showAfter(s *jsonschema.Schema, key, related string) {
+	others := slices.DeleteFunc(s.PropertyOrder, func(k string) bool { return k == key })
+	s.PropertyOrder = slices.Insert(others, slices.Index(others, related)+1, key)
+}
+
+// wordSchema and patternSchema are [oneWord] and [matching] for a row, which builds its schema on demand.
+func wordSchema(words ...string) func() *jsonschema.Schema {
+	return func() *jsonschema.Schema { return oneWord(words...) }
+}
+
+func patternSchema(pattern string) func() *jsonschema.Schema {
+	return func() *jsonschema.Schema { return matching(pattern) }
+}
+
+func aSelector() *jsonschema.Schema { return ref("selector") }
 
 func matching(pattern string) *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: pattern}

@@ -1,12 +1,12 @@
 package script
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"raftsim/internal/linux/fileop"
+	"raftsim/internal/util/phrase"
 )
 
 func selectorSchema() *jsonschema.Schema {
@@ -36,31 +36,44 @@ func withClients() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{ref("selector"), oneWord(clientsWord)}}
 }
 
-func actionSchema() *jsonschema.Schema {
+func partitionSchema() *jsonschema.Schema { return listOf(ref("group"), 2) }
+
+func networkActionSchema() *jsonschema.Schema {
 	network := linkChangeSchema(
 		property{"from", "The senders. With from or to, only that direction changes.", with(ref("selector"), "all")},
 		property{"to", "The receivers.", with(ref("selector"), "all")})
 	network.DependentRequired = nil
-	least := 1
-	timeouts := object("",
+	return network
+}
+
+func timeoutsSchema() *jsonschema.Schema {
+	return someOf(
 		property{"election", "The range of the randomized election timeout.", times()},
 		property{"heartbeat", "How often a leader sends heartbeats.", aTime()})
-	timeouts.MinProperties = &least
-	cut := object("",
+}
+
+func cutSchema() *jsonschema.Schema {
+	return someOf(
 		property{"from", "The senders.", with(withClients(), "all")},
 		property{"to", "The receivers.", with(withClients(), "all")},
 		property{"messages", "Only these messages between nodes are dropped.", oneOrMore(MessageNames())})
-	cut.MinProperties = &least
-	hold := object("",
+}
+
+func holdSchema() *jsonschema.Schema {
+	return someOf(
 		property{"from", "The senders.", with(ref("selector"), "all")},
 		property{"to", "The receivers.", with(ref("selector"), "all")},
 		property{"messages", "Only these messages are held.", oneOrMore(MessageNames())})
-	hold.MinProperties = &least
-	timers := object("",
+}
+
+func timersSchema() *jsonschema.Schema {
+	return someOf(
 		property{"late", "How late timers fire.", times()},
 		property{"early", "How early timers fire.", times()})
-	timers.MinProperties = &least
-	clock := object("",
+}
+
+func clockSchema() *jsonschema.Schema {
+	clock := someOf(
 		property{"drift", "How much faster than true time the clocks run; negative is slower.",
 			matching(`^-?` + strings.TrimPrefix(percentPattern, "^"))},
 		property{"jump", "Steps the clocks forward, or back if negative. " +
@@ -68,9 +81,12 @@ func actionSchema() *jsonschema.Schema {
 		property{"offset", "Sets the wall clocks ahead of true time, or behind if negative. " +
 			"Monotonic timers do not follow. Excludes jump.",
 			matching(`^-?` + timePattern + `$`)})
-	clock.MinProperties = &least
 	clock.Not = &jsonschema.Schema{Required: []string{"jump", "offset"}}
-	disk := object("",
+	return clock
+}
+
+func diskSchema() *jsonschema.Schema {
+	disk := someOf(
 		property{"sync", "How long a sync takes. With the value lies, syncs succeed without persisting anything.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{times(), oneWord("lies")}}},
 		property{"fail", "Makes every operation of this kind return an error.", oneWord(fileop.ErrorNames()...)},
@@ -88,8 +104,11 @@ func actionSchema() *jsonschema.Schema {
 			"Flips a bit in a log or snapshot file, or in a server's file that matches a pattern. The node reads it at " +
 				"its next boot. Cannot be undone or combined with other keys.",
 			anyOf(oneWord(rotWords...), matching(filesPattern))})
-	disk.MinProperties = &least
-	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
+	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: new(1)}}
+	return anyOf(oneWord("full"), disk)
+}
+
+func joinSchema() *jsonschema.Schema {
 	joining := object("",
 		property{"nodes", "The nodes to add.", joinersSchema()},
 		property{"as", "Their role. To promote a learner, join it again as a voter.",
@@ -104,14 +123,21 @@ func actionSchema() *jsonschema.Schema {
 		"instead_of": {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}},
 		"catch_up":   {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}},
 	}
+	return anyOf(append(joinersSchema().AnyOf, joining)...)
+}
+
+func burstSchema() *jsonschema.Schema {
 	burst := object("",
 		property{"requests", "The total number of requests.", whole(1, mostRequests)},
 		property{"within", "The time over which the requests are spread.", aTime()})
 	burst.Required = []string{"requests"}
+	return anyOf(whole(1, mostRequests), burst)
+}
+
+func actionSchema() *jsonschema.Schema {
 	atLeastOne := whole(1, 1)
 	atLeastOne.Maximum = nil
-	milestone := object("", comparisonsSchema(atLeastOne, matching(milestoneFormat))...)
-	milestone.MinProperties = &least
+	milestone := someOf(comparisonsSchema(atLeastOne, matching(milestoneFormat))...)
 
 	s := object("A timeline entry: a trigger and an action.",
 		property{"at", "Starts at this time. For a range, the seed picks the moment.", times()},
@@ -122,55 +148,23 @@ func actionSchema() *jsonschema.Schema {
 		property{"for", "With at, when or after: the time after which the action is undone, or a range of times.", times()},
 		property{"until", "With for or during: undoes the action early if the await of this name completes meanwhile.",
 			matching(namePattern)},
-		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.",
-			ref("selector")},
-		property{"restart", "Restarts crashed nodes from their disks.", ref("selector")},
-		property{"pause", "Freezes nodes: their messages and timers wait.", ref("selector")},
-		property{"wipe", "Crashes nodes and erases their disks. They restart as non-members and must join again.",
-			ref("selector")},
-		property{"partition",
-			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group. " +
-				"A node in several groups reaches all of them. A group may also name clients, as in [leader, c1].",
-			listOf(ref("group"), 2)},
-		property{"cut", "Drops the messages from some nodes to others, one way.", cut},
-		property{"hold",
-			"Holds back the messages from some nodes to others, and delivers them in order when the entry ends.", hold},
-		property{"heal", "Ends every partition and cut.", oneWord("all")},
-		property{"network", "Changes the links of nodes.", network},
-		property{"timeouts", "Changes the timeouts of nodes.", timeouts},
-		property{"timeout", "Fires the election timers of these nodes simultaneously.", ref("selector")},
-		property{"timers", "Makes the timers of nodes fire late or early.", timers},
-		property{"clock", "Makes the clocks of nodes jump or drift.", clock},
-		property{"disk", "Makes the disks of nodes full, slow or faulty.",
-			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("full"), disk}}},
-		property{"apply", "Slows down the state machines of nodes: the time to apply each entry.", times()},
-		property{"join", "Starts nodes if they are new, and adds them to the cluster.",
-			&jsonschema.Schema{AnyOf: append(joinersSchema().AnyOf, joining)}},
-		property{"remove", "Removes nodes from the cluster. Their processes keep running.", ref("selector")},
-		property{"snapshot", "Makes nodes take a snapshot and compact their logs.", ref("selector")},
-		property{"transfer", "Transfers leadership to this node.", ref("selector")},
-		property{"burst", "Sends this many additional client requests.",
-			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
-		property{"await", "Waits for an event, and names its moment and its node for other entries.", awaitSchema()},
-		property{"run", "Runs one of the server file's actions on nodes.", matching(actionNamePattern)},
-		property{"stop", "Shuts servers down gracefully. With during they restart at its end.", stopSchema()},
-		property{"upgrade", "Stops servers and starts them with the server file's upgrade command.", stopSchema()},
-		property{"move", "Restarts servers at new IP addresses, once the leader has accepted them.", ref("selector")},
-		property{"configure", "Changes options of cluster for some nodes, from their next boot. At 0s, it sets the " +
-			"options with which they start.", configureSchema()},
-		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",
-			with(ref("selector"), "all")},
+	)
+	var final []string
+	for _, v := range verbs {
+		add(s, property{v.Key, v.about, v.schema()})
+		if !v.Has(Undoable) {
+			final = append(final, v.Key)
+		}
+	}
+	showAfter(s, "apply", "disk")
+	showAfter(s, "transfer", "snapshot")
+	add(s,
+		property{"on", "The nodes that " + phrase.And(VerbsWith(TakesOn)) + " affect.", with(aSelector(), "all")},
 		property{"activity", "A label for entries that belong together, which shrink and replay report.",
 			matching(namePattern)},
 		property{"once_at", "Asks this node once for a join, remove or transfer, instead of retrying at the leader.",
 			ref("selector")},
 	)
-	final := []string{}
-	for _, v := range verbKeys {
-		if !slices.Contains(undoable, v) {
-			final = append(final, v)
-		}
-	}
 	s.AllOf = []*jsonschema.Schema{{OneOf: having(triggerKeys...)}, {OneOf: having(verbKeys...)}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"during":  {Not: needing(final...)},
@@ -178,8 +172,8 @@ func actionSchema() *jsonschema.Schema {
 		"delay":   needing("after"),
 		"until":   needing("during", "for"),
 		"hold":    needing("during", "for"),
-		"on":      needing(onVerbs...),
-		"once_at": needing(onceVerbs...),
+		"on":      needing(VerbsWith(TakesOn)...),
+		"once_at": needing(VerbsWith(TakesOnceAt)...),
 	}
 	return s
 }

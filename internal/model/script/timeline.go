@@ -8,11 +8,8 @@ import (
 
 var (
 	triggerKeys = []string{"at", "during", "when", "after"}
-	verbKeys    = []string{
-		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "move", "configure",
-	}
-	entryKeys = slices.Concat(triggerKeys, verbKeys,
+	verbKeys    = VerbsWith(0)
+	entryKeys   = slices.Concat(triggerKeys, verbKeys,
 		[]string{"for", "delay", "until", "on", "once_at", "activity", "repeat"})
 )
 
@@ -150,13 +147,13 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	case len(actions) == 0:
 		return e, false
 	}
-	verb := actions[0]
+	verb, row := actions[0], verbByKey[actions[0].key]
 	r.verbs[verb.key] = true
-	if len(triggers) == 1 && triggers[0].key == "during" && !slices.Contains(undoable, verb.key) {
+	if len(triggers) == 1 && triggers[0].key == "during" && !row.Has(Undoable) {
 		r.at(triggers[0].pos, "%s cannot be undone, so it has no end; use at", verb.key)
 		sound = false
 	}
-	if e.Action, ok = r.action(verb); !ok {
+	if e.Action, ok = row.read(r, verb.value); !ok {
 		sound = false
 	}
 	if lasts := f.among([]string{"for"}); len(lasts) == 1 && len(triggers) == 1 {
@@ -184,8 +181,8 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		sound = false
 	}
 	if on := f.among([]string{"on"}); len(on) == 1 {
-		if !slices.Contains(onVerbs, verb.key) {
-			r.at(on[0].pos, "on cannot be used with %s, only with %s", verb.key, join(onVerbs))
+		if !row.Has(TakesOn) {
+			r.at(on[0].pos, "on cannot be used with %s, only with %s", verb.key, join(VerbsWith(TakesOn)))
 			sound = false
 		} else if a, is := e.Action.(SetNetwork); is && a.From != nil {
 			r.at(on[0].pos, "from and to already select the links; leave out on")
@@ -206,7 +203,7 @@ func (r *reader) lasts(t *Trigger, p pair, trigger, verb string) (ok bool) {
 	case trigger == "during":
 		r.at(p.pos, "during already has an end; use for with at or when")
 		return false
-	case !slices.Contains(undoable, verb):
+	case !verbByKey[verb].Has(Undoable):
 		r.at(p.pos, "%s cannot be undone, so it has no end; leave out for", verb)
 		return false
 	}
@@ -232,15 +229,6 @@ func (r *reader) timeAndSpread(n *node, low time.Duration) (least, spread time.D
 	return least, max(t.Max-least, 0), ok
 }
 
-// undoable are the actions that `during` can take back at its end.
-var undoable = []string{
-	"crash", "pause", "wipe", "partition", "cut", "hold", "network", "timeouts", "timers", "clock", "disk", "apply",
-	"stop", "upgrade",
-}
-
-// onVerbs are the actions that `on` says whom they are for.
-var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply", "run", "configure"}
-
 func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 	switch p.key {
 	case "at":
@@ -265,80 +253,31 @@ func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 	return Trigger{Kind: When, Milestone: c}, ok
 }
 
-// action reads what an entry does.
-func (r *reader) action(verb pair) (Action, bool) {
-	n := verb.value
-	switch verb.key {
-	case "crash":
-		s, ok := r.selector(n)
-		return Crash{s}, ok
-	case "restart":
-		s, ok := r.selector(n)
-		return Restart{s}, ok
-	case "pause":
-		s, ok := r.selector(n)
-		return Pause{s}, ok
-	case "timeout":
-		s, ok := r.selector(n)
-		return FireTimeout{s}, ok
-	case "wipe":
-		s, ok := r.selector(n)
-		return Wipe{s}, ok
-	case "snapshot":
-		s, ok := r.selector(n)
-		return Snapshot{s}, ok
-	case "remove":
-		s, ok := r.selector(n)
-		return Remove{s}, ok
-	case "await":
-		return r.await(n)
-	case "run":
-		return r.run(n)
-	case "stop":
-		return r.stop(n, verb.key)
-	case "move":
-		s, ok := r.selector(n)
-		return Move{s}, ok
-	case "upgrade":
-		s, ok := r.stop(n, verb.key)
-		return Upgrade(s), ok
-	case "join":
-		return r.join(n)
-	case "clock":
-		return r.clock(n)
-	case "disk":
-		return r.disk(n)
-	case "transfer":
-		s, ok := r.selector(n)
-		one := s.Kind == SelFollower || s.Kind == SelNode || s.Kind == SelAwaited || s.Kind == SelRandom && s.Count == 1
-		if ok && !one {
-			r.on(n, "the target must be one node: follower, random(1) or a name")
-			return nil, false
-		}
-		return Transfer{s}, ok
-	case "partition":
-		return r.partition(n)
-	case "cut":
-		from, to, messages, ok := r.ends(n, "cut")
-		return Cut{from, to, messages}, ok
-	case "hold":
-		from, to, messages, ok := r.ends(n, "hold")
-		return Hold{from, to, messages}, ok
-	case "timers":
-		return r.timers(n)
-	case "heal":
-		return Heal{}, r.only(n, "all")
-	case "network":
-		return r.networkAction(n)
-	case "apply":
-		t, ok := r.times(n, 0)
-		return SetApply{t}, ok
-	case "configure":
-		return r.configure(n)
-	case "timeouts":
-		return r.timeouts(n)
+func (r *reader) transfer(n *node) (Action, bool) {
+	s, ok := r.selector(n)
+	one := s.Kind == SelFollower || s.Kind == SelNode || s.Kind == SelAwaited || s.Kind == SelRandom && s.Count == 1
+	if ok && !one {
+		r.on(n, "the target must be one node: follower, random(1) or a name")
+		return nil, false
 	}
-	return r.burst(n)
+	return Transfer{s}, ok
+}
+
+func (r *reader) cut(n *node) (Action, bool) {
+	from, to, messages, ok := r.ends(n, "cut")
+	return Cut{from, to, messages}, ok
+}
+
+func (r *reader) hold(n *node) (Action, bool) {
+	from, to, messages, ok := r.ends(n, "hold")
+	return Hold{from, to, messages}, ok
+}
+
+func (r *reader) heal(n *node) (Action, bool) { return Heal{}, r.only(n, "all") }
+
+func (r *reader) applyTime(n *node) (Action, bool) {
+	t, ok := r.times(n, 0)
+	return SetApply{t}, ok
 }
 
 func (r *reader) partition(n *node) (Action, bool) {

@@ -37,41 +37,16 @@ func visitTimes(s *script.Scenario, visit func(*time.Duration)) {
 			visit(&t.To)
 		}
 	}
-	each := func(times ...*time.Duration) {
-		for _, t := range times {
-			if *t != 0 {
+	for i := range s.Expect {
+		e := &s.Expect[i]
+		p := script.PeriodOf(e.Want)
+		_, outage := e.Want.(script.NoLeader) // its window must not include the start-up, which elects a leader
+		for _, t := range []*time.Duration{&p.By.At, &p.From, &p.To} {
+			if *t != 0 || outage && t == &p.From && p.To != 0 {
 				visit(t)
 			}
 		}
-	}
-	for i := range s.Expect {
-		e := &s.Expect[i]
-		switch want := e.Want.(type) {
-		case script.LeaderElected:
-			each(&want.By.At)
-			e.Want = want
-		case script.Members:
-			each(&want.By.At)
-			e.Want = want
-		case script.NoLeader:
-			if want.To != 0 {
-				visit(&want.From)
-			}
-			each(&want.By.At, &want.To)
-			e.Want = want
-		case script.LeaderIs:
-			each(&want.By.At, &want.From, &want.To)
-			e.Want = want
-		case script.Lag:
-			each(&want.By.At, &want.From, &want.To)
-			e.Want = want
-		case script.Counts:
-			each(&want.From, &want.To)
-			e.Want = want
-		case script.Timing:
-			each(&want.From, &want.To)
-			e.Want = want
-		}
+		e.Want = script.WithPeriod(e.Want, p)
 	}
 }
 
