@@ -50,12 +50,14 @@ func Check(f scenarios.File, seed uint64) error {
 			if sc.Generator() == "" { // a case runs without its audit
 				say(x.Position, "audit: real nodes cannot lose power; use raftsim run --server raftd")
 			}
-		case script.Rule, script.Interrupt:
-			say(x.Position, want.Key()+": real nodes cannot lose power or change pace; use raftsim run --server raftd")
 		case script.Always:
 			unseen := func(p string) bool { return slices.Contains(Unwatched(), p) }
 			if len(want.Properties) > 0 && !slices.ContainsFunc(want.Properties, func(p string) bool { return !unseen(p) }) {
 				say(x.Position, fmt.Sprintf("always: %s cannot be checked with real nodes", strings.Join(want.Properties, ", ")))
+			}
+		default:
+			if !script.CheckOf(want).Live {
+				say(x.Position, want.Key()+": real nodes do not support this check; use raftsim run --server raftd")
 			}
 		}
 	}

@@ -8,18 +8,18 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-func (r *reader) members(f fields, n *node) (Want, bool) {
+func (r *reader) members(f fields, p pair) (Want, bool) {
 	by, valid := r.by(f)
-	voters, ok := r.nodeList(n)
+	voters, ok := r.nodeList(p.value)
 	return Members{By: by, Nodes: voters}, ok && valid
 }
 
-func (r *reader) learners(f fields, n *node) (Want, bool) {
+func (r *reader) learners(f fields, p pair) (Want, bool) {
 	by, valid := r.by(f)
-	if n.kind == list && len(n.items) == 0 || n.text == "none" {
+	if p.value.kind == list && len(p.value.items) == 0 || p.value.text == "none" {
 		return Members{By: by}, valid
 	}
-	learners, ok := r.nodeList(n)
+	learners, ok := r.nodeList(p.value)
 	return Members{By: by, Learners: learners}, ok && valid
 }
 

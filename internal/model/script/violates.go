@@ -7,12 +7,12 @@ import (
 )
 
 // violates reads a property, which may be followed by a slash and a code.
-func (r *reader) violates(n *node) (Violates, bool) {
-	property, code, _ := strings.Cut(n.text, "/")
+func (r *reader) violates(_ fields, p pair) (Want, bool) {
+	property, code, _ := strings.Cut(p.value.text, "/")
 	if code != "" && slices.Contains(Properties(), property) {
 		return Violates{Property: property, Code: code}, true
 	}
-	property, ok := r.word(n, "property", Properties())
+	property, ok := r.word(p.value, "property", Properties())
 	return Violates{Property: property}, ok
 }
 
