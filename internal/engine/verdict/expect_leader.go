@@ -152,6 +152,7 @@ func (x *expectations) noLeader(want script.NoLeader) {
 		x.onLeader = append(x.onLeader, x.bind(check))
 		x.at(max(want.From, want.To-1), warn) // before the end of a fault with the same window
 	}
+	x.requireActivity(script.LeaderPresent, want.From, max(want.To, want.By.At))
 }
 
 // claimant returns a running node that reports being the leader, or [raftdef.None]. Messages and log lines do not show

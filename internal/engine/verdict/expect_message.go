@@ -12,7 +12,6 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/phrase"
 )
 
 // This file relates a failure to the item of `expect` that it breaks. Invariants and linearizability are left out: they
@@ -30,27 +29,16 @@ func (r *Run) citeExpectation(f *observe.Finding) {
 	plain := kind.Message(f.Fields)
 	r.locate(&f.Fields, e)
 	if f.Fields.File != "" {
-		f.Fields.Expected = describeWant(script.Unwrap(e.Want), &f.Fields)
+		want := script.Unwrap(e.Want)
+		f.Fields.Expected = rowOf(want).expected(want, &f.Fields)
 		if round := r.expect.round; round != nil {
 			f.Fields.Expected += fmt.Sprintf(" after the await %s (t=%s)", round.Await, seconds(round.start))
 		}
-		if holdsThroughout(script.Unwrap(e.Want)) {
+		if rowOf(want).holdsThroughout(want) {
 			f.Fields.UnmetAt = f.At
 		}
 		f.Detail = strings.Replace(f.Detail, plain, kind.Message(f.Fields), 1)
 	}
-}
-
-// holdsThroughout reports whether an expectation is checked at every moment of a window.
-func holdsThroughout(want script.Want) bool {
-	switch want.(type) {
-	case script.LeaderIs, script.NoLeader, script.Lag:
-		from, to, _ := periodOf(want, 0)
-		return from < to
-	case script.Never:
-		return true
-	}
-	return false
 }
 
 // brokenExpectation returns the item whose check has made a finding, or nil.
@@ -137,51 +125,11 @@ func Relocate(r *Result, move func(file string, line int) (string, int)) {
 	r.Others = append([]Failure(nil), all[1:]...)
 }
 
-// describeWant completes "expected". If the item has several limits, f selects the one that was missed.
-func describeWant(want script.Want, f *failure.Fields) string {
-	switch w := want.(type) {
-	case script.LeaderElected:
-		return "a leader by " + describeDeadline(w.By)
-	case script.LeaderWithin:
-		return fmt.Sprintf("a leader within %s of the last %s", phrase.Count(w.Terms, "term"), w.Of)
-	case script.Never:
-		return "never to reach the state " + f.Reason
-	case script.LeaderIs:
-		if len(f.Group) > 0 {
-			return "one of " + failure.List(f.Group) + " to lead" + describeTime(w.By, w.From, w.To)
-		}
-		return fmt.Sprintf("%v to lead%s", cmp.Or(f.Peer, f.Node), describeTime(w.By, w.From, w.To))
-	case script.NoLeader:
-		if w.SteppedDown {
-			return "every leader to have stepped down" + describeTime(w.By, w.From, w.To)
-		}
-		return "no leader" + describeTime(w.By, w.From, w.To)
-	case script.Lag:
-		on := ""
-		if w.On != nil {
-			on = " on " + w.On.String()
-		}
-		return fmt.Sprintf("a lag %v %d%s%s", w.Lag.Op, w.Lag.Value, on, describeTime(w.By, w.From, w.To))
-	case script.Counts:
-		return f.Expand("{reason} {name} {limit}") + describeWindow(w.From, w.To)
-	case script.Timing:
-		name := string(w.Measure)
-		if percentile := strings.TrimSpace(strings.TrimSuffix(f.Name, name)); w.Measure == script.Latency {
-			name = strings.TrimSpace(cmp.Or(percentile, w.Op) + " " + name)
-		}
-		return name + " " + f.Text + describeWindow(w.From, w.To)
-	case script.Members:
-		return strings.NewReplacer("{", "", "}", "", ":", "", "], ", "] and ").Replace(w.String()) +
-			" by " + describeDeadline(w.By)
-	case script.ReplicasIdentical:
-		return "identical replicas at the end"
-	case script.Liveness:
-		if w.Within == 0 {
-			return "progress after healing"
-		}
-		return fmt.Sprintf("progress within %v of healing", w.Within)
+func describeOn(on *script.Selector) string {
+	if on == nil {
+		return ""
 	}
-	return want.Key() + " to hold"
+	return " on " + on.String()
 }
 
 func describeDeadline(by script.Deadline) string {

@@ -12,35 +12,16 @@ import (
 
 // This file decides which outages a scenario expects.
 
-// periodOf returns the time that an expectation is about, given the end of the scenario. ok is false if it concerns
-// only safety or coverage.
-func periodOf(want script.Want, end time.Duration) (from, to time.Duration, ok bool) {
-	by := script.Deadline{End: true}
-	switch w := want.(type) {
-	case script.Always, script.Linearizable, script.UncheckedHistory, script.Sometimes, script.Never:
-		return 0, 0, false
-	case script.LeaderElected:
-		by = w.By
-	case script.Members:
-		by = w.By
-	case script.NoLeader:
-		by, from, to = w.By, w.From, w.To
-	case script.LeaderIs:
-		by, from, to = w.By, w.From, w.To
-	case script.Lag:
-		by, from, to = w.By, w.From, w.To
-	case script.Counts:
-		from, to = w.From, w.To
-	case script.Timing:
-		from, to = w.From, w.To
-	}
+// periodOf returns the time that an expectation is about, given the end of the scenario.
+func periodOf(want script.Want, end time.Duration) (from, to time.Duration) {
+	p := script.PeriodOf(want)
 	switch {
-	case to != 0:
-		return from, to, true
-	case by.End:
-		return 0, end, true
+	case p.To != 0:
+		return p.From, p.To
+	case p.By.End:
+		return 0, end
 	}
-	return by.At, by.At, true
+	return p.By.At, p.By.At
 }
 
 // demandsOutage reports whether an expectation asks for a cluster that is unavailable in its period.
@@ -97,7 +78,7 @@ func (r *Run) concerns(want script.Want, wait availability.OpenWait) bool {
 func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 	for _, want := range r.absoluteWants() {
 		if r.allows(want, wait) && r.concerns(want, wait) {
-			from, to, _ := periodOf(want, r.uptime.end)
+			from, to := periodOf(want, r.uptime.end)
 			if from == to && wait.Start <= to && r.uptime.led {
 				to = wait.To
 			}
@@ -114,7 +95,7 @@ func (r *Run) expectsOutageAfter(t time.Duration) bool {
 		if total, ok := want.(script.Counts); ok && total.To == 0 || want.Key() == string(script.FirstLeader) {
 			return false
 		}
-		_, to, _ := periodOf(want, r.uptime.end)
+		_, to := periodOf(want, r.uptime.end)
 		return to > t && demandsOutage(want)
 	})
 }
@@ -129,7 +110,7 @@ func ExpectsNoService(sc *script.Scenario, under *subject.Subject) bool {
 // fault, or that ends early, implies that the cluster works at other times.
 func (r *Run) expectsNoService(want script.Want) bool {
 	sc := r.scenario
-	from, to, _ := periodOf(want, sc.Duration)
+	from, to := periodOf(want, sc.Duration)
 	if !demandsOutage(want) || sc.Duration-to > min(r.longWait(), sc.Duration/2) {
 		return false
 	}
