@@ -1,7 +1,6 @@
 package bench_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -78,19 +77,6 @@ func BenchmarkActions(b *testing.B) {
 }
 
 func TestEveryActionIsBenchmarked(t *testing.T) {
-	type alternatives struct{ OneOf []struct{ Required []string } }
-	var schema struct {
-		Defs struct {
-			Entry struct {
-				AnyOf []struct{ AllOf []alternatives }
-			}
-		} `json:"$defs"`
-	}
-	require.NoError(t, json.Unmarshal(script.Schema(), &schema))
-	var actions []string
-	for _, action := range schema.Defs.Entry.AnyOf[0].AllOf[1].OneOf {
-		actions = append(actions, action.Required...)
-	}
 	covered := []string{"run", "stop", "upgrade", "move"} // these need a server, whose own work dominates
 	for _, load := range actionLoads {
 		actionScenario(t, load[1], 5)
@@ -98,5 +84,5 @@ func TestEveryActionIsBenchmarked(t *testing.T) {
 			covered = append(covered, load[0])
 		}
 	}
-	require.ElementsMatch(t, actions, covered)
+	require.ElementsMatch(t, script.VerbsWith(0), covered, "each action needs a line in actionLoads")
 }

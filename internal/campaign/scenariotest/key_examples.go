@@ -45,6 +45,9 @@ func keyExamples() map[string]string {
 		"knobs":        "<<|knobs: {batch_limit: 1}>>",
 		"subject":      "<<|subject: another>>",
 	}
+	for _, c := range script.Checks() { // most are replaced below, by a value that a run misses
+		examples["expect."+c.Key] = fmt.Sprintf("expect: [{<<always: safety|%s: %s>>}]", c.Key, c.Example)
+	}
 	addOptions(examples)
 	addLinks(examples)
 	addClients(examples)
@@ -174,12 +177,10 @@ func addTriggers(examples map[string]string) {
 }
 
 func addActions(examples map[string]string) {
-	for _, a := range [][2]string{
-		{"crash", "n1"}, {"pause", "n1"}, {"wipe", "n1"}, {"partition", "[[n1], rest]"}, {"timeout", "follower"},
-		{"remove", "follower"}, {"snapshot", "all"}, {"transfer", "follower"}, {"apply", "20ms"}, {"run", "defrag"},
-		{"stop", "n1"}, {"upgrade", "n1"}, {"move", "n1"}, {"join", "n4"}, {"burst", "5"}, {"disk", "full"},
-	} {
-		examples["timeline."+a[0]] = fmt.Sprintf("timeline: [{at: 2s, <<%s|%s: %s>>}]", idle, a[0], a[1])
+	for _, v := range script.Verbs() {
+		if !strings.HasPrefix(v.Example, "{") { // each key of a mapping needs an example of its own
+			examples["timeline."+v.Key] = fmt.Sprintf("timeline: [{at: 2s, <<%s|%s: %s>>}]", idle, v.Key, v.Example)
+		}
 	}
 	examples["timeline.restart"] = "timeline: [{at: 1s, crash: n1}, {at: 2s, <<" + idle + "|restart: n1>>}]"
 	examples["timeline.heal"] = "timeline: [{at: 1s, partition: [[n1], rest]}, {at: 2s, <<restart: n1|heal: all>>}]"
@@ -220,12 +221,9 @@ func addExpectations(examples map[string]string) {
 	const never = `"< 1us"`
 	for _, e := range [][2]string{
 		{"always", "always: <<safety|election-safety>>"},
-		{"history", "<<always: safety|history: linearizable>>"},
-		{"replicas", "<<always: safety|replicas: identical>>"},
 		{"by", "by: <<end|1ms>>, leader: elected"},
 		{"during", "during: <<0s..1ms|0s..5s>>, leader: none"},
 		{"leader", "<<always: safety|by: 1ms, leader: elected>>"},
-		{"liveness", "<<always: safety|liveness: core>>"},
 		{"liveness.within", "liveness: {within: <<20s|1ms>>}"},
 		{"members", "members: [n1, n2<<, n3|>>]"},
 		{"learners", "learners: [<<|n3>>]"},
@@ -238,14 +236,9 @@ func addExpectations(examples map[string]string) {
 		{"latency_p99", "<<always: safety|latency_p99: " + never + ">>"},
 		{"latency_max", "<<always: safety|latency_max: " + never + ">>"},
 		{"first_leader", "<<always: safety|first_leader: " + never + ">>"},
-		{"abandoned", "<<always: safety|abandoned: 0>>"},
-		{"sometimes", "<<always: safety|sometimes: leader-elected>>"},
 		{"never", "<<always: safety|never: leader-elected>>"},
 		{"after", "by: 1ms, leader: elected<<|, after: a>>"},
 		{"on", `during: 0s..5s, lag: "< 1", on: <<n1|n2>>`},
-		{"violates", "<<always: safety|violates: election-safety>>"},
-		{"audit", "<<always: safety|audit: all>>"},
-		{"rule", "<<always: safety|rule: one-vote-per-term>>"},
 		{"interrupt", "interrupt: <<write|election>>"},
 		{"backlog", "interrupt: write, backlog: <<1|5>>"},
 		{"step", "interrupt: write, step: <<start|end>>, fault: isolate-leader"},

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -109,19 +110,15 @@ func pairActions() []PairAction {
 	}
 }
 
-// notActions are the keys of a timeline entry that name no action.
-var notActions = strings.Fields("at during when after delay for until on once_at activity repeat every timeline")
-
 // CheckPairs runs each selected pair of actions on one node, with random strengths and times that overlap in every
 // way. A fault must apply throughout its window unless the other action ends it, and must not apply once both are
-// over. It fails if an action of the scenario language is in no pair.
+// over. It fails if pairActions lacks an action with a window. Any other takes part with the example of its row.
 func CheckPairs(t *testing.T, under *subject.Subject, rounds int, selected func(a, b PairAction) bool) {
 	actions := pairActions()
-	for _, path := range SchemaKeys(t) {
-		verb, found := strings.CutPrefix(path, "timeline.")
-		if found && !strings.Contains(verb, ".") && !slices.Contains(notActions, verb) {
-			known := slices.ContainsFunc(actions, func(a PairAction) bool { return a.Verb() == verb })
-			require.True(t, known, "add the action %s to pairActions", verb)
+	for _, v := range script.Verbs() {
+		if !slices.ContainsFunc(actions, func(a PairAction) bool { return a.Verb() == v.Key }) {
+			require.False(t, v.Has(script.Undoable), "add the action %s to pairActions", v.Key)
+			actions = append(actions, PairAction{Text: v.Key + ": " + v.Example})
 		}
 	}
 	for i, a := range actions {

@@ -178,6 +178,11 @@ func newDictionary() *dictionary {
 	if err := json.Unmarshal(script.Schema(), &schema); err == nil { // a test reads it
 		d.keys(schema)
 	}
+	for _, verb := range script.Verbs() {
+		if verb.Noun != "" && verb.Noun != verb.Key {
+			d.add(verb.Noun, "In a result, the effect of the action "+verb.Key+".")
+		}
+	}
 	for _, state := range script.States() {
 		d.add(state.Name, "A state for \"sometimes\": "+state.Meaning+".")
 	}

@@ -66,8 +66,14 @@ var verbs = map[reflect.Type]*verb{
 	of[script.Configure](): {bind: (*timeline).bindConfigure, act: (*timeline).configure, began: "options of"},
 }
 
-// unknownVerb stands for a missing row.
-var unknownVerb = &verb{act: func(_ *timeline, e *entry) { e.fault.Futile = "raftsim cannot execute this action" }}
+// verbOf returns the row of an entry, or nil if it is missing or cannot end the entry's window.
+func verbOf(e *script.Entry) *verb {
+	v := verbs[reflect.TypeOf(e.Action)]
+	if v != nil && v.undo == nil && e.Trigger.Ends() && script.VerbOf(e.Action).Has(script.Undoable) {
+		return nil
+	}
+	return v
+}
 
 func of[A script.Action]() reflect.Type { return reflect.TypeFor[A]() }
 

@@ -1,7 +1,6 @@
 package verdict_test
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -105,15 +104,9 @@ func TestNoExpectationPassesOnNothing(t *testing.T) {
 }
 
 func TestEveryExpectationHasEmptyRunOutcomes(t *testing.T) {
-	var schema struct {
-		Defs struct {
-			Expectation struct{ AnyOf []struct{ Required []string } }
-		} `json:"$defs"`
-	}
-	require.NoError(t, json.Unmarshal(script.Schema(), &schema))
 	var inSchema, inTable []string
-	for _, check := range schema.Defs.Expectation.AnyOf {
-		inSchema = append(inSchema, check.Required...)
+	for _, check := range script.Checks() {
+		inSchema = append(inSchema, check.Key)
 	}
 	for expect := range emptyRunOutcomes() {
 		if key, _, _ := strings.Cut(expect, ":"); !slices.Contains(inTable, key) {
