@@ -19,6 +19,16 @@ func (f File) Ignored(under *subject.Subject) []string {
 
 // ignored separates the keys that cannot take effect with a subject from those that a generator leaves out.
 func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.Unused) {
+	if f.knobs != nil && len(*f.knobs) > 0 { // those of the name
+		keys := []script.Key{{Path: "knobs"}}
+		for _, k := range *f.knobs {
+			keys = append(keys, script.Key{Path: "knobs." + k.Name})
+		}
+		suffix := script.KnobsSuffix[1:] + f.knobs.String() // the tests of a group then share one warning
+		f.knobs = nil
+		warnings, unused = f.ignored(under)
+		return append(warnings, effect.Ignored(under, suffix, keys)...), unused
+	}
 	if f.tailored != nil {
 		if base := f.tailored.base; base != nil {
 			return base.Ignored(under), effect.Replaced(under, base.sourcePath(), base.replaceable())

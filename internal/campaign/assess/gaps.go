@@ -80,7 +80,9 @@ func (a *Assessment) ScenarioGaps() triage.Gaps {
 }
 
 // GapsOfCampaign is like [Runner.Gaps], for the runs of a fuzz campaign or a retest.
-func GapsOfCampaign(all *triage.Account) triage.Gaps { return WithChecks(all.StepGaps(nil), all) }
+func GapsOfCampaign(all *triage.Account) triage.Gaps {
+	return WithChecks(append(all.IdleGaps(), all.StepGaps(nil)...), all)
+}
 
 // WithChecks returns the gaps of some scenarios, followed by the skipped checks and the exemptions of all their runs.
 func WithChecks(steps triage.Gaps, all *triage.Account) triage.Gaps {
@@ -117,7 +119,7 @@ func (a *Assessment) addSteps(l *gapList) {
 	}
 	var measured []measurement
 	for _, row := range a.Rows {
-		for _, g := range append(row.Account.StepGaps(nil), row.StateGaps()...) {
+		for _, g := range slices.Concat(row.Account.IdleGaps(), row.Account.StepGaps(nil), row.StateGaps()) {
 			g.Scenario = row.Name
 			if len(a.Rows) > 1 {
 				g.Brief.What = row.Name + ", " + g.Brief.What

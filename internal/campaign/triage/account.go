@@ -23,6 +23,8 @@ const KnownFailure scenarios.Verdict = "known"
 // one, and a results file stores it.
 type Account struct {
 	obligation.Tally
+	// Idle has the timeline entries that had no effect in the runs that did not pass. Tally leaves those out.
+	Idle obligation.Tally `json:"idle,omitzero"`
 	// Generated is set if each run has another scenario, so that the runs share no timeline entries.
 	Generated bool `json:"generated,omitempty"`
 	// BuiltIn is set for a built-in scenario, whose seeds suffice for steps that rarely have an effect.
@@ -70,6 +72,9 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 	passed := r.Verdict == scenarios.Pass || r.Verdict == KnownFailure
 	a.addEndings(plan, passed)
 	a.Tally.Add(plan, r.Seed, passed)
+	if !passed && !a.Generated && !a.BuiltIn {
+		a.addIdle(plan, r.Seed)
+	}
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
 			addTo(&a.Warned, line, 1)
@@ -93,6 +98,7 @@ func (a *Account) Merge(other *Account) {
 	a.addMachine(other.Machine)
 	a.Availability.Merge(&other.Availability)
 	a.Tally.Merge(&other.Tally)
+	a.Idle.Merge(&other.Idle)
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {
 		addTo(&a.Warned, line, other.Warned[line])

@@ -22,6 +22,8 @@ type Gap struct {
 	Missed   uint64     `json:"missed,omitempty"`
 	Runs     uint64     `json:"runs,omitempty"`
 	HiddenBy HidingRule `json:"hidden_by,omitempty"`
+	// Failed is set for a step whose Runs are those that did not pass.
+	Failed bool `json:"failed,omitempty"`
 
 	// State is NotApplicable for a check or a situation that was waived or ruled out.
 	State obligation.State `json:"-"`
@@ -78,6 +80,8 @@ func (g Gap) String() string {
 		return fmt.Sprintf("this run %s (%s)", g.Reason, g.Name)
 	case g.Kind == ExemptionGap:
 		return fmt.Sprintf("%d of %d runs %s (%s)", g.Missed, g.Runs, g.Reason, g.Name)
+	case g.Failed:
+		label += g.inFailedRuns()
 	case g.Kind == StepGap && g.Missed < g.Runs:
 		label += fmt.Sprintf(" in %d of the %d runs that passed", g.Missed, g.Runs)
 	case g.Kind == StepGap && g.Runs > 1:

@@ -21,6 +21,9 @@ const Unchanged = "the membership change was not committed"
 // Unpromoted replaces [Unchanged] for a join that lacks only its promotion.
 const Unpromoted = "a node joined as a learner, but was not promoted"
 
+// Unacknowledged is the reason given for a partition that left a quorum, and saw no write.
+const Unacknowledged = "no write was acknowledged during the partition"
+
 // Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
 // during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
@@ -63,7 +66,10 @@ func (p *Play) RemedyFor(entry int, reason string) string {
 		return "move it earlier, or raise duration"
 	case Unchanged, Unpromoted:
 		return "give it more time with a healthy quorum"
-	case noMatch:
+	case noMatch, notDown:
+		if _, restarts := e.Action.(script.Restart); restarts {
+			return "to reboot a running node, use crash with for"
+		}
 		return "move it to a time with such a node, or await one"
 	case inOrder, noneDropped:
 		return "lengthen its window, or raise the load"
@@ -75,6 +81,7 @@ const (
 	inOrder     = "no sync overtook another"
 	noElection  = "no election followed"
 	noMatch     = "no node matched the selector"
+	notDown     = "its nodes were not down"
 	noneDropped = "no message was dropped"
 )
 
@@ -160,7 +167,7 @@ func (e *entry) lack(quiet bool) string {
 		return noeffect.Unanswered
 	}
 	if e.leftQuorum && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
-		return "no write was acknowledged during the partition"
+		return Unacknowledged
 	}
 	return ""
 }

@@ -31,9 +31,11 @@ func (t *timeline) restartNodes(e *entry) {
 		}
 		if t.revive(id) {
 			e.fault.Effects++
+		} else if t.p.World.Up(id) {
+			e.running = append(e.running, id)
 		}
 	}
-	e.fault.Futile = "its nodes were not down"
+	e.fault.Futile = notDown
 }
 
 // revive boots a node that is down, or that is shutting down once it has, unless a fault keeps it down. It reports

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -39,7 +40,10 @@ func action(e *script.Entry, s *timeline.Started) string {
 	case script.Crash:
 		return "the scenario crashes " + nodes
 	case script.Restart:
-		return "the scenario restarts " + nodes
+		if len(s.Running) > 0 && len(s.Running) == len(s.Nodes) {
+			return "the scenario's restart finds " + nodes + " running, and does nothing"
+		}
+		return "the scenario restarts " + endpoints(failure.Without(s.Nodes, s.Running)...)
 	case script.Pause:
 		return "the scenario pauses " + nodes
 	case script.Run:
