@@ -20,7 +20,11 @@ func TestChosenNodesOperationsAndMoments(t *testing.T) {
 		// Only the first round's leader is lost.
 		rounds = "timeline: [{repeat: 2, every: 2s, timeline: [{at: 1s, await: {name: a, nodes: leader}}]}, " +
 			"{at: 1100ms, crash: leader}]\n"
-		sides   = calm + "timeline: [{at: 3800ms, partition: [[follower, c1], rest]}]\n"
+		sides = calm + "timeline: [{at: 3800ms, partition: [[follower, c1], rest]}]\n"
+		// The first leader, n1, is cut off and replaced.
+		deposed = "timeline: [{at: 10ms, timeout: n1}, {at: 1s, await: {name: a, nodes: leader}}, " +
+			"{at: 1s, partition: [[n1], rest]}]\n"
+		resigns = deposed + "cluster: {check_quorum: true}\n"
 		unknown = "cannot-check"
 	)
 	for _, c := range []struct{ scenario, expect, code string }{
@@ -33,6 +37,19 @@ func TestChosenNodesOperationsAndMoments(t *testing.T) {
 		{n1Wins, `lag: "< 5", on: [leader, n2]`, ""},
 		{n1Wins, `lag: "< 5", on: n3`, "lag"},
 		{crash, `lag: "< 5", on: [leader, node(a)]`, unknown},
+		{resigns, "by: 3s, leader: stepped-down, on: node(a)", ""},
+		{resigns, "by: 3s, leader: stepped-down, on: all", "unexpected-leader"},
+		{resigns, "during: 2s..4s, leader: stepped-down, on: [n2, n3]", "not-stepped-down"},
+		{deposed, "after: a, by: 2s, leader: stepped-down, on: node(a)", "not-stepped-down"},
+		{deposed, "by: 500ms, leader: stepped-down, on: node(a)", unknown},
+		{crash, "by: 3s, leader: stepped-down, on: node(a)", unknown},
+		{n1Wins, "during: 1s..4s, candidacies: 0, elections: 0, terms: 0, on: [n1, n2]", ""},
+		{n1Wins, "candidacies: 0, on: n3", "too-many"},
+		{n1Wins, "during: 1s..4s, terms: 0, on: [n1, n3]", "too-many"},
+		{n1Wins, "terms: 1, elections: 1, on: [n1, n2]", ""},
+		{n1Wins, "elections: 1, on: n2", "too-few"},
+		{deposed, "by: 500ms, elections: 5, on: node(a)", unknown},
+		{crash, "during: 3s..4s, candidacies: 0, on: node(a)", unknown},
 		{leases, `latency: {get: {p50: "< 30ms"}}`, ""},
 		{leases, `latency: {get: {p50: "< 30ms"}, put: {p50: "< 30ms"}}`, "latency"},
 		{crash, "after: a, by: 1500ms, leader: elected", ""},
@@ -104,4 +121,15 @@ func TestRoundWithoutEvidenceKeepsTheOtherRounds(t *testing.T) {
 		require.Regexp(t, "in some rounds, .* was not checked: no node was running", r.Warnings)
 	}
 	require.Equal(t, scenarios.Inconclusive, runUserFile(t, text+first+second).Verdict)
+}
+
+func TestChosenNodesExpectNoOutage(t *testing.T) {
+	const text = "duration: 4s\ntimeline: [{at: 0s, partition: [n1, n2, n3]}]\nexpect: {during: 0s..4s, "
+	for _, expect := range []string{"leader: stepped-down", "elections: 0"} {
+		for on, unexpected := range map[string]bool{"all": false, "n1": true} {
+			r := runUserFile(t, text+expect+", on: "+on+"}")
+			outage := r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster)
+			assert.Equal(t, unexpected, outage != nil && outage.IsGap(), "%s on %s", expect, on)
+		}
+	}
 }

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"raftsim/internal/engine/progress"
@@ -115,19 +116,24 @@ func (x *expectations) happened(verb string) {
 func (x *expectations) noLeader(want script.NoLeader) {
 	w := x.r.watch
 	check := func() {
-		kind, leader := failure.NotSteppedDown, x.claimant()
-		if w.Led() {
-			kind, leader = failure.UnwantedLeader, w.Leader()
+		nodes, named := x.chosen(script.LeaderPresent, want.On)
+		kind, leader := failure.NotSteppedDown, x.claimant(nodes...)
+		led := w.Led() && (want.On == nil || slices.Contains(nodes, w.Leader()))
+		if led {
+			leader = w.Leader()
+		}
+		if led && want.On == nil {
+			kind = failure.UnwantedLeader
 		}
 		now, from, to := x.r.Now(), want.From, want.To
 		if want.To == 0 {
 			from, to = now, now
 		}
 		switch {
-		case want.To != 0 && (now < from || now >= to):
+		case want.To != 0 && (now < from || now >= to), !named:
 		case w.Hidden():
 			x.r.cannotTell(script.LeaderPresent, noRoles)
-		case w.Led() || want.SteppedDown && leader != raftdef.None:
+		case led || want.SteppedDown && leader != raftdef.None:
 			x.r.miss(kind, failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: from, To: to})
 		case want.SteppedDown && !w.Capabilities().Has(capability.Indexes):
 			x.r.cannotTell(script.LeaderPresent, "its nodes do not report when they step down")
@@ -153,14 +159,17 @@ func (x *expectations) noLeader(want script.NoLeader) {
 		x.at(max(want.From, want.To-1), warn) // before the end of a fault with the same window
 	}
 	x.requireActivity(script.LeaderPresent, want.From, max(want.To, want.By.At))
+	if want.On != nil {
+		x.requireChosen(script.LeaderPresent, want.On, script.PeriodOf(want))
+	}
 }
 
 // claimant returns a running node that reports being the leader, or [raftdef.None]. Messages and log lines do not show
-// when a leader steps down.
-func (x *expectations) claimant() raftdef.NodeID {
+// when a leader steps down. If among has nodes, only those count.
+func (x *expectations) claimant(among ...raftdef.NodeID) raftdef.NodeID {
 	for _, n := range x.r.watch.Nodes() {
 		if n.Up && !x.r.play.World.Paused(n.ID) && n.Seen.Role == raftdef.Leader &&
-			x.r.watch.Capabilities().Has(capability.Indexes) {
+			x.r.watch.Capabilities().Has(capability.Indexes) && (among == nil || slices.Contains(among, n.ID)) {
 			return n.ID
 		}
 	}

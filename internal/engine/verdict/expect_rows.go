@@ -58,6 +58,9 @@ func init() {
 		row[script.NoLeader]{
 			property: script.LeaderPresent, throughout: true, add: (*expectations).noLeader,
 			describe: func(w script.NoLeader, _ *failure.Fields) string {
+				if w.On != nil {
+					return w.On.String() + " to have stepped down" + describeTime(w.By, w.From, w.To)
+				}
 				if w.SteppedDown {
 					return "every leader to have stepped down" + describeTime(w.By, w.From, w.To)
 				}
@@ -103,7 +106,7 @@ func init() {
 		row[script.Counts]{
 			add: (*expectations).counts,
 			describe: func(w script.Counts, f *failure.Fields) string {
-				return f.Expand("{reason} {name} {limit}") + describeWindow(w.From, w.To)
+				return f.Expand("{reason} {name} {limit}") + describeOn(w.On) + describeWindow(w.From, w.To)
 			},
 		},
 		row[script.Never]{

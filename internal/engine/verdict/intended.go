@@ -26,6 +26,9 @@ func periodOf(want script.Want, end time.Duration) (from, to time.Duration) {
 
 // demandsOutage reports whether an expectation asks for a cluster that is unavailable in its period.
 func demandsOutage(want script.Want) bool {
+	if script.OnOf(want) != nil {
+		return false // the other nodes may serve
+	}
 	switch w := want.(type) {
 	case script.Violates, script.NoLeader:
 		return true

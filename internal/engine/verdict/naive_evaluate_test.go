@@ -57,7 +57,8 @@ func (r *recording) evaluate(want script.Want) truth {
 		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
 			return !slices.ContainsFunc(f.nodes, func(l scenarios.NodeView) bool {
 				inTerm := func(n scenarios.NodeView) bool { return n.Up && n.Term == l.Term }
-				return runs(l) && l.Role == raftdef.Leader && (w.SteppedDown || f.majority(inTerm))
+				chosen := w.On == nil || selects(*w.On, l)
+				return chosen && runs(l) && l.Role == raftdef.Leader && (w.SteppedDown || f.majority(inTerm))
 			})
 		}))
 	case script.LeaderWithin:
@@ -170,6 +171,10 @@ func (r *recording) leaderWithin(w script.LeaderWithin) truth {
 
 func (r *recording) count(w script.Counts) truth {
 	c := w.Comparisons[0]
+	if w.On != nil {
+		return agreed(compare(r.countOn(w, cmp.Or(w.To, forever)), c.Op, c.Value),
+			compare(r.countOn(w, cmp.Or(w.To, r.scenario.Duration)), c.Op, c.Value))
+	}
 	total := r.at(cmp.Or(w.To, forever)).counts[c.Metric]
 	if w.From > 0 && c.Metric != script.LogEntries {
 		total -= r.at(w.From).counts[c.Metric]
@@ -190,6 +195,31 @@ func (r *recording) count(w script.Counts) truth {
 		return agreed(compare(total, c.Op, c.Value), compare(r.at(r.scenario.Duration).counts[c.Metric], c.Op, c.Value))
 	}
 	return agreed(compare(total, c.Op, c.Value))
+}
+
+// countOn counts for the nodes under `on`, up to a time.
+func (r *recording) countOn(w script.Counts, to time.Duration) (total uint64) {
+	m := w.Comparisons[0].Metric
+	for _, node := range script.Parts(*w.On) {
+		var own, before frame
+		var was scenarios.NodeView
+		for _, f := range r.frames {
+			if f.at > to || len(f.nodes) == 0 || !f.nodes[node.Node-1].Up {
+				continue
+			}
+			own.countChanges(&was, &f.nodes[node.Node-1])
+			was = f.nodes[node.Node-1]
+			if w.From > 0 && f.at <= w.From {
+				before = own
+			}
+		}
+		if count := own.counts[m] - before.counts[m]; m == script.Terms {
+			total = max(total, count)
+		} else {
+			total += count
+		}
+	}
+	return total
 }
 
 type span struct{ start, end time.Duration }

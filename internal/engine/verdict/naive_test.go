@@ -91,7 +91,8 @@ func (g generator) expectations(verb string, onlyWrites bool) []string {
 	for m := script.Commits; m <= script.SplitVotes; m++ {
 		items = append(items, fmt.Sprintf(`%v: "%s %s", %s`, m, g.pick("<|<=|>|>="), g.pick("1|2|3|20"), when()))
 	}
-	return items
+	return append(items, "on: "+g.pick("n2|[n1, n3]")+", "+when()+", "+
+		g.pick(`leader: stepped-down|candidacies: "< 2"|elections: 0|terms: "< 2"`))
 }
 
 func TestNaiveEvaluatorAgrees(t *testing.T) {

@@ -24,9 +24,13 @@ func occurrences(f *finder, v *Violation) Diagnosis {
 	}
 	var found []int
 	for i := 0; i <= v.at; i++ {
-		if (f.Events[i].At > from || from == 0) && counts(f.query, metric, i) {
+		if (f.Events[i].At > from || from == 0) && counts(f.query, metric, i, v.Fields.Group) {
 			found = append(found, i)
 		}
+	}
+	if len(v.Fields.Group) > 0 && len(found) > 0 {
+		f.add(found[0], fault)
+		f.note(found[0], "the first of the "+metric+" that count")
 	}
 	if len(found) > mostSteps/2 {
 		return Diagnosis{}
@@ -94,8 +98,11 @@ func stranded(f *finder, at int) string {
 	return fmt.Sprintf("the clients were still waiting for %v after %v became leader", from, leader)
 }
 
-// counts reports whether a metric counts an event.
-func counts(q query, metric string, i int) bool {
+// counts reports whether a metric counts an event. If on has nodes, only their events count.
+func counts(q query, metric string, i int, on []raftdef.NodeID) bool {
+	if len(on) > 0 && !slices.Contains(on, q.Events[i].Node) {
+		return false
+	}
 	return slices.ContainsFunc(q.Nodes, func(t recording.Track) bool {
 		now, was := t.At(i), t.At(i-1)
 		becomes := func(role raftdef.Role) bool { return now.Role == role && (was.Role != role || was.Term != now.Term) }
@@ -105,7 +112,8 @@ func counts(q query, metric string, i int) bool {
 		case script.Candidacies.String():
 			return becomes(raftdef.Candidate)
 		case script.Terms.String():
-			return now.Term > was.Term && !q.anyNode(i-1, func(s recording.State) bool { return s.Term >= now.Term })
+			reached := func(s recording.State) bool { return s.Term >= now.Term }
+			return now.Term > was.Term && (len(on) > 0 || !q.anyNode(i-1, reached))
 		case script.Commits.String():
 			reached := func(s recording.State) bool { return s.Commit >= now.Commit }
 			return now.Commit > was.Commit && !q.anyNode(i-1, reached)

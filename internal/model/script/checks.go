@@ -41,7 +41,7 @@ var checks = slices.Concat([]Check{{
 		"and unchecked turns it off.",
 	read: (*reader).history, write: (*writer).history, schema: wordSchema("linearizable", "unchecked"),
 }, {
-	Key: "leader", Example: "elected", qualifiers: timed + " within of", Live: true,
+	Key: "leader", Example: "elected", qualifiers: timed + " on within of", Live: true,
 	about: "elected: a majority follows a leader. Nodes, by name, region or await: a majority follows one of " +
 		"them. none: no leader has a majority in its term. stepped-down: no running node believes that it " +
 		"leads.",
@@ -129,6 +129,9 @@ func countChecks() (rows []Check) {
 			Key: key, Example: `"< 1000000"`, qualifiers: timed, Live: true, about: metricMeanings[i],
 			read: (*reader).counts, write: writes((*writer).counts), schema: countSchema,
 		})
+		if m := metricOf(key); m == Elections || m == Terms || m == Candidacies {
+			rows[i].qualifiers += " on"
+		}
 	}
 	return rows
 }

@@ -26,7 +26,7 @@ func TestInvalidChoicesAreRefused(t *testing.T) {
 		{"expect: {leader: [n1, follower]}", "no particular node"},
 		{"expect: {leader: [n1, node(a)]}", "no await is named"},
 		{"expect: {lag: 0, on: random(1)}", "no particular node"},
-		{"expect: {lag: 0, elections: 1, on: n1}", "on cannot be used with elections"},
+		{"expect: {lag: 0, commits: 1, on: n1}", "on cannot be used with commits"},
 		{`expect: {latency: {cas: "< 1s"}}`, "send no cas"},
 		{`expect: {latency: {get: {put: "< 1s"}}}`, `unknown key "put"`},
 		{"expect: {after: a, by: 1s, leader: elected}", "no await is named"},

@@ -62,6 +62,16 @@ func (r *reader) expectedNodes(n *node, others ...SelectorKind) *Selector {
 	return &s
 }
 
+// namedOn reads an `on` whose nodes do not change with their roles. It returns nil for all nodes.
+func (r *reader) namedOn(f fields) (*Selector, bool) {
+	n := f.get("on")
+	if n == nil || n.text == "all" {
+		return nil, true
+	}
+	on := r.expectedNodes(n)
+	return on, on != nil
+}
+
 // mergeMembers combines `members` and `learners` for the same moment, because `members` alone expects no learners.
 // A node in both lists is a learner.
 func (r *reader) mergeMembers() {
