@@ -83,7 +83,7 @@ var wentWrong = func() []faultNoun {
 		{"rot", "damaged file", "damaged files"},
 		{"message lost", "lost message", "lost messages"},
 		{"message repeated", "duplicated message", "duplicated messages"},
-		{"message overtaken", "reordered message", "reordered messages"},
+		{"message overtaken", "message delayed for reordering", "messages delayed for reordering"},
 		{"thread-stall", "thread stall", "thread stalls"},
 	}
 	for _, v := range script.Verbs() {
