@@ -1,38 +1,22 @@
-// Package checker checks Raft's safety properties after every event of a run, and the linearizability of the client
-// history at the end.
+// Package checker decides whether a history of clients' operations is linearizable. Raft's own invariants are in
+// package [raftsim/checker/invariants].
 //
-// Most callers need one of three entry points, each of which has an example:
+// [Linearizable] checks the [History] of a key-value store:
 //
-//   - [LinearizableModel] checks a list of [ModelOperation] against a porcupine model of any service.
-//   - [Linearizable] checks the [History] of a key-value store.
-//   - [Checker] takes an [Observation] of a Raft node after each event, and returns any [Violation].
+//	var h checker.History
+//	put := h.Call(1, &kv.Request{Op: kv.Put, Key: "x", Value: "new"}, 0)
+//	h.Return(put, kv.Result{}, time.Second)
+//	get := h.Call(2, &kv.Request{Op: kv.Get, Key: "x"}, 2*time.Second)
+//	h.Return(get, kv.Result{Value: "old"}, 3*time.Second)
+//	fmt.Println(checker.Linearizable(&h, 0)) // key "x": client 2 read "old" (at 3s), expected "new"
 //
-// # Usage
+// For any other data type, pass a porcupine model to [LinearizableModel].
 //
-// Create one [Checker] per cluster. After every event on a node, pass it that node's [Observation]. Also report
-// messages sent and received, votes and acknowledgements, crashes, disk wipes, applied entries, and reads requested and
-// served. Checking stops at the first [Violation]:
+// # Reading order
 //
-//	c, err := checker.New(5, nil)
-//	...
-//	if v := c.Observe(at, &observation); v != nil {
-//		// v names the property, the nodes and the time
-//	}
-//
-// # Design
-//
-// A Checker keeps a shadow copy of every log and its own record of committed entries, and checks each node's claims
-// against them. A claim that data is durable is verified after the next crash. Intermediate states within one event are
-// not checked. Each property has its own file, which documents its scope and its source. The refinement property also
-// checks every step against the executable specification in package spec.
-//
-// # Cost and guarantees
-//
-// An unchanged observation takes a few nanoseconds. Otherwise the cost grows with the changed entries and the cluster
-// size, not with the log length. In steady state only the shadow logs allocate: 16 bytes per entry and node, 72 more
-// per entry, and one bit per client request. Entries that all running members have compacted are dropped, except for
-// that bit.
-//
-// Verdicts are deterministic. Logs are compared by 64-bit prefix hashes, so a difference is missed with a probability
-// of about 2^-64. No observation causes a panic.
+//  1. history.go records operations, and model.go defines their meaning.
+//  2. linearizability.go gives each key to three tiers, until one decides: linearizability_witness.go verifies a given
+//     order, linearizability_zones.go decides keys with unique values, and linearizability_search.go takes the rest.
+//  3. linearizability_culprit.go finds the operation that a violation names.
+//  4. user_model.go begins the separate search for a caller's model.
 package checker

@@ -181,14 +181,6 @@ func (r *texts) text(raw []byte) string {
 	return *known
 }
 
-// end returns the time from which the client is free again. It may have given up an unanswered operation at once.
-func (o *Operation) end() time.Duration {
-	if o.Unknown {
-		return o.Call
-	}
-	return o.Return
-}
-
 // oneAtATime returns an error for each call by a client that still had an operation in flight, up to maxErrors.
 func (h *History) oneAtATime() (errs []error) {
 	type clash struct{ call, open int }

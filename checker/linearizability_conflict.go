@@ -116,14 +116,6 @@ func join(a, b string) string {
 	return a + "; " + b
 }
 
-// left is what a write leaves.
-func left(op *Operation) string {
-	if op.Op == kv.Delete {
-		return ""
-	}
-	return op.Value
-}
-
 // impossible is an operation that no store answers so, whatever it holds; or that saw what nobody wrote.
 func (z *zoneCheck) impossible(i int32) {
 	t := z.tell(i)

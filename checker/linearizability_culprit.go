@@ -101,33 +101,6 @@ type handled struct {
 	order  uint64
 }
 
-// deadline is the last moment at which the operation can take effect.
-func (o *Operation) deadline() time.Duration {
-	if o.Unknown {
-		return forever
-	}
-	return o.Return
-}
-
-// mayWrite reports whether the operation can have changed the value.
-func (o *Operation) mayWrite() bool {
-	return o.Op != kv.Get && (o.Op != kv.CAS || o.Unknown || o.Result.Swapped)
-}
-
-// leaves returns the value right after the operation takes effect, if the operation alone determines it.
-func (o *Operation) leaves() (value string, ok bool) {
-	if o.mayWrite() {
-		return left(o), o.Op != kv.Append
-	}
-	return o.Result.Value, !o.Unknown && !o.Untold
-}
-
-// unanswered returns the operation as it was known before its response arrived.
-func (o Operation) unanswered() Operation {
-	o.Unknown, o.Untold, o.Result, o.Return = true, false, kv.Result{}, 0
-	return o
-}
-
 // itemsOf overwrites buffer with the items of ops, in call order. The items point into ops.
 func itemsOf(ops []handled, buffer []item) []item {
 	items := slices.Grow(buffer[:0], len(ops))

@@ -9,9 +9,6 @@ import (
 	"raftsim/raft/kv"
 )
 
-// forever is after every time of a history.
-const forever time.Duration = math.MaxInt64
-
 // witnessed reports whether the order that the items carry is a linearization: it includes every completed write,
 // agrees with the model, and respects real time. Gets that bypassed the log are inserted where they fit.
 func (w *work) witnessed(items []item, value string) bool {

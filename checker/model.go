@@ -3,6 +3,8 @@ package checker
 import (
 	"fmt"
 	"html"
+	"math"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -37,6 +39,52 @@ func (o *Operation) apply(before string) (after string, ok bool) {
 		return "", true
 	}
 	return before, o.Unknown
+}
+
+// forever is after every time of a history.
+const forever time.Duration = math.MaxInt64
+
+// end returns the time from which the client is free again. It may have given up an unanswered operation at once.
+func (o *Operation) end() time.Duration {
+	if o.Unknown {
+		return o.Call
+	}
+	return o.Return
+}
+
+// deadline is the last moment at which the operation can take effect.
+func (o *Operation) deadline() time.Duration {
+	if o.Unknown {
+		return forever
+	}
+	return o.Return
+}
+
+// mayWrite reports whether the operation can have changed the value.
+func (o *Operation) mayWrite() bool {
+	return o.Op != kv.Get && (o.Op != kv.CAS || o.Unknown || o.Result.Swapped)
+}
+
+// leaves returns the value right after the operation takes effect, if the operation alone determines it.
+func (o *Operation) leaves() (value string, ok bool) {
+	if o.mayWrite() {
+		return left(o), o.Op != kv.Append
+	}
+	return o.Result.Value, !o.Unknown && !o.Untold
+}
+
+// unanswered returns the operation as it was known before its response arrived.
+func (o Operation) unanswered() Operation {
+	o.Unknown, o.Untold, o.Result, o.Return = true, false, kv.Result{}, 0
+	return o
+}
+
+// left is what a write leaves.
+func left(op *Operation) string {
+	if op.Op == kv.Delete {
+		return ""
+	}
+	return op.Value
 }
 
 // trial is one call of porcupine: a run of operations on one key.

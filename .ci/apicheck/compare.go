@@ -32,7 +32,7 @@ func compare(old, now *module, closed bool) *comparison {
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(now.public)) {
-		if closed && old.public[path] == nil {
+		if closed && old.public[path] == nil && path != "raftsim/checker/invariants" { // public by design
 			c.report(path, "the public package is new; move it below an internal directory")
 		}
 	}

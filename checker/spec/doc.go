@@ -1,7 +1,7 @@
 // Package spec is an executable specification of Raft as a next-state relation. It follows Ongaro's TLA+ specification
 // (raft.tla) and uses its action names. [Search] model-checks a small cluster exhaustively.
 //
-// The refinement property of package checker checks running nodes against this specification.
+// The refinement property of package invariants checks running nodes against this specification.
 //
 // # Usage
 //

@@ -1,0 +1,57 @@
+package invariants
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/util/quorums"
+	"raftsim/raft/raftdef"
+)
+
+// declaration holds the parts of a [raftdef.Variant] that the invariants need.
+type declaration struct {
+	quorums        *quorums.Table
+	commitMessages []raftdef.MessageKind
+	waived         []string
+}
+
+// Declare adapts the checks to a variant's Quorums, CommitMessages and Waive. Call it before the first observation. It
+// fails if the quorums do not intersect with these knobs. Waivers of the five safety properties, and of lost or
+// changed committed entries, have no effect.
+func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err error) {
+	d := declaration{commitMessages: v.CommitMessages}
+	for _, clause := range v.Waive {
+		if check, code, _ := strings.Cut(clause, "/"); failure.Waivable(check, code) {
+			d.waived = append(d.waived, clause)
+		}
+	}
+	if v.Quorums != nil {
+		d.quorums, err = quorums.New(func(voters int) (int, int) { return v.Quorums(voters, knobs) })
+	}
+	if err == nil {
+		c.declaration = d
+	}
+	return err
+}
+
+// unwaived returns v, or nil if the variant waives its clause.
+func (c *Checker) unwaived(v *Violation) *Violation {
+	if v != nil && c.waives(v) {
+		return nil
+	}
+	return v
+}
+
+func (c *Checker) waives(v *Violation) bool {
+	return slices.Contains(c.waived, v.Property+"/"+v.Code)
+}
+
+// commitsAsDeclared reports whether one of the variant's CommitMessages justifies a step's commit index. The check
+// committed-entries compares the entry with the committed one. If no node has committed it before, that check counts
+// its copies, which is safe only for an entry of the current term (Raft paper §5.4.2).
+func (c *Checker) commitsAsDeclared(s *step, a *arrival) bool {
+	declared := func(in batched) bool { return slices.Contains(c.commitMessages, in.kind) }
+	return (slices.Contains(c.commitMessages, a.kind) || slices.ContainsFunc(s.n.batch, declared)) &&
+		(s.claim == 0 || s.n.log.term(s.claim) == s.o.Term)
+}
