@@ -24,8 +24,8 @@ import (
 //   - What is left is searched (linearizability_search.go), and if that takes long, searched again with what follows from the whole history for
 //     when each operation took effect (linearizability_narrow.go).
 //
-// What the zone check calls a violation is cut down to a few operations (linearizability_conflict.go), which porcupine then has to
-// call one too. If it does not, the checker itself is at fault, and says so: the verdict is inconclusive.
+// porcupine gets every violation: the few operations of the zone check's conflict (linearizability_conflict.go), or the
+// searched key. If it finds a valid order, the checker has a bug, and the verdict is inconclusive.
 //
 // Before the last two tiers, values are replaced by the few states that matter, which also tells what each append did
 // (linearizability_effects.go), and the history is cut where nothing is under way and the state is known
@@ -73,7 +73,7 @@ const (
 	TierWitness Tier = iota + 1
 	// TierZones is the zone check of Gibbons and Korach. Porcupine confirms each violation that it finds.
 	TierZones
-	// TierSearch searches for a valid order.
+	// TierSearch searches for a valid order. Porcupine confirms each violation that it can within a step budget.
 	TierSearch
 )
 
@@ -103,8 +103,8 @@ type Outcome struct {
 	// includes the return of the last one.
 	Operations int
 	From, To   time.Duration
-	// Fault describes a bug in the checker: porcupine did not confirm a violation that the zone check found. The verdict
-	// is then inconclusive. Fault is normally "".
+	// Fault describes a bug in the checker: porcupine contradicts a violation, or cannot confirm the zone check's. The
+	// verdict is then inconclusive. Fault is normally "".
 	Fault string
 
 	view          view
@@ -213,8 +213,6 @@ type item struct {
 	// told is for an item that is not shown as it was recorded, else nil.
 	told   *told
 	effect effect
-	// lasts says that what the operation leaves is needed after its return, so that others that return then come first.
-	lasts bool
 	// handle is the position in the order of recording.
 	handle uint32
 }
@@ -302,9 +300,7 @@ type work struct {
 	zones    zoneCheck
 	explorer explorer
 	windows  windows
-	inputs   []input
-	asked    []porcupine.Operation
-	// doubt is for tests: it makes porcupine disagree with the zone check.
+	// doubt is for tests: it makes porcupine disagree.
 	doubt bool
 }
 
@@ -368,24 +364,6 @@ func (w *work) segment(seg segment, budget int) Outcome {
 	return out
 }
 
-// search looks for an order that explains a segment, first as it is, and then with what can be known beforehand of when operations took effect.
-func (w *work) search(seg segment, budget int) (found searched, steps int) {
-	states := len(w.values.names)
-	found = w.explorer.search(seg.items, seg.start, states, min(budget, 1000+2*len(seg.items)))
-	if steps = w.explorer.steps; found != spent || steps >= budget {
-		return found, steps
-	}
-	items, ok := w.windows.narrow(seg.items, seg.start, states)
-	if !ok {
-		return impossible, steps
-	}
-	if w.explorer.after != nil {
-		w.explorer.ties = w.findTies(items) // narrowing has reordered them
-	}
-	found = w.explorer.search(items, seg.start, states, budget-steps)
-	return found, steps + w.explorer.steps
-}
-
 // confirm asks porcupine about what the zone check found. The budget is not the caller's: conflicts are small.
 func (w *work) confirm(conflict []item, start string) Outcome {
 	byCall(conflict)
@@ -405,18 +383,29 @@ func (w *work) confirm(conflict []item, start string) Outcome {
 	return out
 }
 
+// opinionBudget bounds porcupine's time and memory for a violation that the search has found.
+const opinionBudget = 300_000
+
+// porcupineFindsOrder reports whether porcupine finds a valid order of a key's operations within its budget. It gets
+// them as recorded, so that it shares none of the search's preparations.
+func (w *work) porcupineFindsOrder(ops []handled, start string) bool {
+	// An unanswered read constrains nothing, but doubles porcupine's search.
+	items := slices.DeleteFunc(itemsOf(ops, nil), func(it item) bool { return it.op.Unknown && it.op.Op == kv.Get })
+	size := len(items) / 4 // each step copies two bits per operation, and an append copies the value
+	for _, it := range items {
+		size = max(size, len(it.op.Result.Value), len(it.op.Value))
+	}
+	s := trial{start: start, budget: opinionBudget / (1 + size/256), ties: w.findTies(items)}
+	return w.run(&s, items) != w.doubt && !s.spent
+}
+
 // run asks porcupine whether some order explains the items.
 func (w *work) run(s *trial, items []item) bool {
-	w.inputs, w.asked = w.inputs[:0], w.asked[:0]
-	for i := range items {
-		w.inputs = append(w.inputs, newInput(&items[i]))
+	asked := make([]porcupine.Operation, len(items))
+	for i, it := range items {
+		asked[i] = porcupine.Operation{Input: new(newInput(&it)), Output: i, Call: int64(it.call), Return: int64(it.ret)}
 	}
-	for i := range items {
-		w.asked = append(w.asked, porcupine.Operation{
-			Input: &w.inputs[i], Call: int64(items[i].call), Return: int64(items[i].ret),
-		})
-	}
-	return porcupine.CheckOperations(s.model(), w.asked)
+	return porcupine.CheckOperations(s.ties.restrict(s.model()), asked)
 }
 
 func newInput(it *item) input {

@@ -2,8 +2,11 @@ package checker
 
 import (
 	"cmp"
+	"math/big"
 	"slices"
 	"time"
+
+	"github.com/anishathalye/porcupine"
 )
 
 // Operations whose times touch are concurrent, unless they belong to one sequential client: its next call follows the
@@ -136,6 +139,31 @@ func (t *ties) add(i int32, after []int32, items int) {
 	}
 }
 
+// restrict makes a model obey the ties, which porcupine cannot tell from the times. An operation's output is its index.
+// porcupine compares two states only after the same operations, so Equal and Hash can ignore which those are.
+func (t ties) restrict(m porcupine.Model) porcupine.Model {
+	if t.after == nil {
+		return m
+	}
+	type state struct {
+		value any
+		done  *big.Int
+	}
+	return porcupine.Model{
+		Init: func() any { return state{m.Init(), new(big.Int)} },
+		Step: func(before, input, output any) (bool, any) {
+			s, i := before.(state), output.(int)
+			ok, value := m.Step(s.value, input, nil)
+			if !ok || slices.ContainsFunc(t.after[i], func(j int32) bool { return s.done.Bit(int(j)) == 0 }) {
+				return false, before
+			}
+			return true, state{value, new(big.Int).SetBit(s.done, i, 1)}
+		},
+		Equal: func(a, b any) bool { return m.Equal(a.(state).value, b.(state).value) },
+		Hash:  func(s any) uint64 { return m.Hash(s.(state).value) },
+	}
+}
+
 func (w *work) ordersClients() bool { return w.history != nil && !w.history.anonymous }
 
 func (w *work) kindOf(client uint64) clientKind {
@@ -180,8 +208,11 @@ const stepsPerTiedItem = 8
 // blocked reports whether an operation in flight still waits for an earlier one of its client.
 func (x *explorer) blocked(i int32) bool { return x.after != nil && x.anyLeft(x.after[i]) }
 
-func (x *explorer) anyLeft(ops []int32) bool {
-	return slices.ContainsFunc(ops, func(i int32) bool { return x.left(int(x.slot[i]), i) })
+func (x *explorer) anyLeft(ops []int32) bool { return slices.ContainsFunc(ops, x.left) }
+
+// urgent reports whether an open operation is the next to return, or may block another.
+func (x *explorer) urgent(i int32) bool {
+	return x.end[i] == x.here.end || x.after != nil && x.followed[i] && x.items[i].ret == x.items[x.ends[x.here.end]].ret
 }
 
 // exchangeable reports whether rule 2 of the search holds for two operations with the same effect. If they return at

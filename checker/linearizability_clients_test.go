@@ -152,7 +152,7 @@ func TestClientOrderAgreesWithPorcupine(t *testing.T) {
 		items, ok := w.windows.narrow(items, start, len(w.values.names))
 		require.True(t, ok)
 		w.explorer.ties = w.findTies(items)
-		found := w.explorer.search(items, start, len(w.values.names), DefaultBudget)
+		found, _ := w.search(segment{items, start}, DefaultBudget)
 		require.Equal(t, want == VerdictLinearizable, found == possible, "seed %d after narrowing", seed)
 	}
 	require.Greater(t, violations, histories/10)

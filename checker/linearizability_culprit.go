@@ -124,17 +124,33 @@ type diagnosis struct {
 	budget int
 }
 
+// listingWork is a number of steps, or of checked operations, that takes a fraction of a second.
+const listingWork = 250_000
+
 // wholeKey is the since argument of diagnose for a key's complete history.
 const wholeKey time.Duration = math.MinInt64
 
-// diagnose adds the culprit to a violation that was found in ops, and reorders ops. If they are an excerpt, since is
-// its start: an earlier write may have taken effect before the excerpt, so its value is not listed as possible.
+// diagnose has porcupine confirm the violation just found in ops, and adds the culprit. It reorders ops. If they are an
+// excerpt, since is its start: an earlier write may have taken effect before the excerpt, so its value is not
+// listed as possible.
 func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Duration, budget int) {
+	hint := out.To
+	if x := &w.explorer; out.Tier == TierSearch {
+		if w.porcupineFindsOrder(ops, start) {
+			out.Verdict = VerdictInconclusive
+			out.Fault = "checker bug: the search found a violation, but porcupine found a valid order"
+			return
+		}
+		if len(x.ends) > 0 {
+			hint = max(out.From, x.items[x.ends[x.furthest]].ret)
+		}
+	}
 	slices.SortStableFunc(ops, func(a, b handled) int {
 		return cmp.Or(cmp.Compare(a.deadline(), b.deadline()), cmp.Compare(a.Call, b.Call))
 	})
-	d := diagnosis{work: w, ops: ops, start: start, budget: 4 * min(max(budget, DefaultBudget), math.MaxInt/4)}
-	at, ok := d.firstFailure(out.To)
+	d := diagnosis{work: w, ops: ops, start: start, budget: min(max(budget, DefaultBudget), math.MaxInt/2)}
+	d.budget += 16 * len(ops) // even an easy probe takes steps
+	at, ok := d.firstFailure(hint)
 	if !ok {
 		return
 	}
@@ -144,7 +160,9 @@ func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Du
 		c.Value = l.value(op.Expect)
 	}
 	c.File, c.Line = l.position(op.handle)
-	candidates, exhaustive := d.candidates(at, since)
+	// Each value takes another check of the key. Listing them may cost about as much as the verdict, or listingWork.
+	d.budget = max(2*out.Steps, listingWork)
+	candidates, exhaustive := d.candidates(at, since, 1+listingWork/(at+1))
 	c.Partial = !exhaustive
 	var possible []string
 	for _, v := range candidates {
@@ -160,12 +178,13 @@ func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Du
 	}
 	ops[at] = op
 	if op.Op == kv.CAS && op.Result.Swapped && op.Result.Value == op.Expect && slices.Contains(possible, op.Expect) {
+		d.budget = max(d.budget, DefaultBudget/2)
 		out.contention = d.contentionOf(at)
 	}
 	out.culprit, out.culpritHandle, out.timeline = c, op.handle, timelineAround(ops, at, possible)
 }
 
-// firstFailure returns the index of the culprit, which is expected to return shortly before hint.
+// firstFailure returns the index of the culprit, which is expected to return near hint.
 func (d *diagnosis) firstFailure(hint time.Duration) (int, bool) {
 	passes := -1
 	fails := sort.Search(len(d.ops), func(i int) bool { return d.ops[i].deadline() == forever }) - 1
@@ -175,10 +194,11 @@ func (d *diagnosis) firstFailure(hint time.Duration) (int, bool) {
 		next = min(max(next, passes+1), fails-1)
 		if verdict := d.probe(next); verdict == VerdictNotLinearizable {
 			fails = next
+			next = max(fails-stride, (passes+fails)/2)
 		} else {
 			passes, certain = next, verdict == VerdictLinearizable
+			next = min(passes+stride, (passes+fails)/2)
 		}
-		next = max(fails-stride, (passes+fails)/2)
 	}
 	return fails, certain && fails >= 0 && (d.ops[fails].Op == kv.Get || d.ops[fails].Op == kv.CAS)
 }
@@ -194,13 +214,14 @@ func (d *diagnosis) probe(last int) Verdict {
 		}
 	}
 	byCall(d.items)
-	out := d.key(d.items, d.start, max(d.budget/4, 1))
+	out := d.key(d.items, d.start, max(d.budget/2, 1))
 	d.budget -= out.Steps
 	return out.Verdict
 }
 
-// candidates returns the values that ops[at] might have observed, and reports whether there can be no others.
-func (d *diagnosis) candidates(at int, since time.Duration) (values []string, exhaustive bool) {
+// candidates returns the values that ops[at] might have observed, and reports whether there can be no others. If
+// there are more than affordable, it returns those of the latest calls, which are the likeliest.
+func (d *diagnosis) candidates(at int, since time.Duration, affordable int) (values []string, exhaustive bool) {
 	const maxCandidates = 64
 	culprit := &d.ops[at]
 	// An operation that returned before horizon is superseded by one that certainly precedes the culprit.
@@ -224,6 +245,9 @@ func (d *diagnosis) candidates(at int, since time.Duration) (values []string, ex
 			bases = append(bases, o)
 		}
 	}
+	if affordable < min(maxCandidates, 2*len(bases)) {
+		slices.SortStableFunc(bases, func(a, b *Operation) int { return cmp.Compare(b.Call, a.Call) })
+	}
 	for _, base := range bases {
 		value, _ := base.leaves()
 		// Concurrent appends have too many orders to list. Try the completed ones in order of return.
@@ -240,8 +264,8 @@ func (d *diagnosis) candidates(at int, since time.Duration) (values []string, ex
 				values = append(values, v)
 			}
 		}
-		if len(values) > maxCandidates {
-			return values, false
+		if len(values) > min(maxCandidates, affordable) {
+			return values[:min(len(values), affordable)], false
 		}
 	}
 	return values, len(appends) == 0 && since == wholeKey

@@ -238,6 +238,9 @@ func (v *values) effect(op *Operation) effect {
 	return e
 }
 
+// unconditional reports whether the effect changes any state that it finds.
+func (e *effect) unconditional() bool { return e.kind == writes || e.kind == appends }
+
 // same says whether the effects are the same.
 func (e *effect) same(as *effect) bool {
 	return e.kind == as.kind && e.from == as.from && e.to == as.to

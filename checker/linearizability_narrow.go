@@ -212,7 +212,6 @@ func (w *windows) source(i int32, start keyState, states int) bool {
 	}
 	if c.last >= 0 && c.latest < it.call {
 		w.held = append(w.held, hold{c.latest, it.call, s})
-		w.next[c.last].lasts = true
 	}
 	return true
 }

@@ -5,15 +5,14 @@ import (
 	"slices"
 )
 
-// The search looks for an order that explains the effects of operations on one key. It goes through their returns in order. An
-// operation has to have taken effect when it returns, so before each return the search lets operations under way take effect until that one
-// has (Lowe, Testing for Linearizability, Concurrency and Computation 29(4), 2017, calls this just-in-time linearization). Where several
-// could be next it tries one after the other, and it never comes to the same situation twice: the same return, the same state, the same
-// operations that have taken effect.
+// The search looks for an order that explains the effects of operations on one key. It goes through their returns, and
+// before each lets operations in flight take effect until the returning one has (Lowe, Testing for Linearizability,
+// Concurrency and Computation 29(4), 2017, calls this just-in-time linearization). This file finds the choices in one
+// situation, linearizability_situations.go compares situations, and linearizability_attempts.go picks the next.
 //
-// In the worst case their number is exponential in how many operations are under way at once, though never in the length of the
-// history. These rules keep the search from trying what cannot help. Each says that if there is an order that goes on from here in any way, there
-// is one that goes on in this way.
+// In the worst case, their number is exponential in the operations in flight. Those include every optional operation so
+// far: it has no response, and may take effect at any time or never. These rules reduce the choices. Each says that if
+// any order continues from here, then one continues in this way.
 //
 //  1. What needs the state as it is and leaves it so takes effect at once. Move it to the front of the order: nothing after it notices.
 //  2. Of operations with the same effect the one that returns first is next. If the order has another one here, exchange the two.
@@ -21,9 +20,12 @@ import (
 //  4. At an unseen state, a write takes effect at once if nobody needs what it leaves but reads that are under way, and those with it.
 //     Take them out of the order: what followed the write did not need its state, so it does not need the one
 //     before either. A refused cas may need that the state is another one, so none may be left to come.
-//  5. For the same reason, where there is such a write, any state can be left for an unseen one; it needs no other write to do that.
+//  5. Once a write takes effect, no other write or append in flight is owed. Unless it takes effect later, it has done
+//     so just before that write, where no operation could observe it.
 //  6. There is no way on if an operation needs a state that is gone, and none that could bring it back is called before it returns. From an unseen
 //     state only a write can.
+//  7. A write, an append or an optional swap waits until it is urgent, or an operation in flight can use its result.
+//     Otherwise a write follows it unobserved, so it can be left out, or left to rule 5.
 //
 // An operation that waits for an earlier one of its client cannot be next. Rules 1, 4 and 5 treat it as not yet called.
 
@@ -35,14 +37,19 @@ type explorer struct {
 	ends, end []int32
 	// called is how many operations were called by each of the ends.
 	called []int32
-	// slot is the bit of each operation among those that have taken effect. It is free again after its return.
-	slot []int32
+	// bit is the position of each operation's "used" limit. Unless the operation is optional, it has a slot of two bits
+	// until it returns, and the second is "owed".
+	bit []int32
 	// occupant is the operation that has a slot now, and before the one that had it before each.
 	occupant, before []int32
-	// words is how many words the bits take.
-	words int
-	// at is the end that the occupants are those of, and admitted how many operations were called by then.
-	at, admitted int32
+	// slotWords is the number of words that the slots take. The bits of the optional operations follow.
+	slotWords int
+	// pools groups the optional operations by effect. The pools and their members are in call order.
+	pools [][]int32
+	// admitted is the number of operations called before the current return.
+	admitted int32
+	// open lists the operations in flight that can still take effect. A pool's first stands for the rest (rule 2).
+	open []int32
 	// uses has for each state who is left that cares.
 	uses []use
 	// needs are the operations that must find a state, and sources those that leave it, state by state and in the order of calls.
@@ -56,16 +63,22 @@ type explorer struct {
 	refused bool
 	// refusalAhead is set if a refused cas is yet to be called, or is blocked.
 	refusalAhead bool
-	round        uint32
+	// appending is set if an append that is not optional is open.
+	appending bool
+	round     uint32
 
-	here     situation
-	stack    []turn
-	saved    []uint64
-	choices  []choice
-	seen     situations
-	steps    int
-	budget   int
-	furthest int32
+	attempt
+	here                 situation
+	queue                turns
+	choices              []choice
+	seen                 map[place][]*turn
+	bytes, steps, budget int
+	// reached is the latest return of this attempt, and furthest that of any exact attempt, which came from best.
+	reached, furthest int32
+	best              *turn
+	// lacking is the state on which this attempt has probably stalled.
+	lacking   keyState
+	shortages map[keyState]shortage
 }
 
 // byState has the operations in the order of calls that have to do with each state. All are counted first, and then put.
@@ -113,34 +126,21 @@ type use struct {
 	// The others count those under way, in this round.
 	round                  uint32
 	reads, others, sources int32
+	// wanted is set if an open operation that is not optional can use the state, directly or through optional ones.
+	wanted bool
 }
 
-// situation is where the search stands.
-type situation struct {
-	// end is the return that is next.
-	end   int32
-	state keyState
-	// done has a bit for each operation under way that has taken effect.
-	done []uint64
-}
-
-// turn is a situation in which several operations could be next.
-type turn struct {
-	end   int32
-	state keyState
-	// first, next and last are where its choices begin, where those begin that were not tried, and where they end.
-	first, next, last int32
-}
-
-// choice is an operation that could be next, and the state that it leaves. The operation is -1 for rule 5.
+// choice is an operation that could be next, and the state that it leaves.
 type choice struct {
 	op int32
 	to keyState
+	// skip gives up an operation that is not owed, instead of applying it.
+	skip bool
 }
 
 func (u *use) at(round uint32) *use {
 	if u.round != round {
-		u.round, u.reads, u.others, u.sources = round, 0, 0, 0
+		*u = use{lastUse: u.lastUse, round: round}
 	}
 	return u
 }
@@ -154,39 +154,13 @@ const (
 	spent
 )
 
-// search says whether some order explains the items, which are in the order of calls, from a state on. states is how many there are.
-func (x *explorer) search(items []item, start keyState, states, budget int) searched {
-	x.prepare(items, states)
-	x.steps, x.budget, x.furthest = 0, budget, 0
-	x.here.end, x.here.state = 0, start
-	x.here.done = append(x.here.done[:0], make([]uint64, x.words)...)
-	x.stack, x.saved, x.choices = x.stack[:0], x.saved[:0], x.choices[:0]
-	x.seen.reset(x.words)
-	for {
-		if x.settle() {
-			if int(x.here.end) == len(x.ends) {
-				return possible
-			}
-			if x.seen.add(&x.here) {
-				x.branch()
-			}
-		}
-		if !x.next() {
-			if x.steps >= x.budget && len(x.stack) > 0 {
-				return spent
-			}
-			return impossible
-		}
-	}
-}
-
 // prepare finds out when operations return and who is under way with whom.
 func (x *explorer) prepare(items []item, states int) {
-	x.items = items
+	x.items, x.furthest, x.best, x.shortages = items, 0, nil, emptied(x.shortages)
 	n := len(items)
 	x.ends, x.called = x.ends[:0], x.called[:0]
 	x.end = slices.Grow(x.end[:0], n)[:n]
-	x.slot = slices.Grow(x.slot[:0], n)[:n]
+	x.bit = slices.Grow(x.bit[:0], n)[:n]
 	x.before = slices.Grow(x.before[:0], n)[:n]
 	x.uses = slices.Grow(x.uses[:0], states)[:states]
 	for s := range x.uses {
@@ -202,29 +176,24 @@ func (x *explorer) prepare(items []item, states int) {
 		}
 		x.note(int32(i), false)
 	}
-	slices.SortStableFunc(x.ends, func(a, b int32) int {
-		if items[a].ret == items[b].ret && items[a].lasts != items[b].lasts {
-			if items[b].lasts {
-				return -1
-			}
-			return 1
-		}
-		return cmp.Compare(items[a].ret, items[b].ret)
-	})
+	slices.SortStableFunc(x.ends, func(a, b int32) int { return cmp.Compare(items[a].ret, items[b].ret) })
 	var free []int32
 	slots, admitted := int32(0), int32(0)
 	for place, i := range x.ends {
 		x.end[i] = int32(place)
 		for ; int(admitted) < n && items[admitted].call <= items[i].ret; admitted++ {
+			if items[admitted].optional() {
+				continue
+			}
 			if len(free) == 0 {
-				free = append(free, slots)
+				free = append(free, 2*slots)
 				slots++
 			}
-			x.slot[admitted] = free[len(free)-1]
+			x.bit[admitted] = free[len(free)-1]
 			free = free[:len(free)-1]
 		}
 		x.called = append(x.called, admitted)
-		free = append(free, x.slot[i])
+		free = append(free, x.bit[i])
 	}
 	x.needs.place()
 	x.sources.place()
@@ -243,13 +212,28 @@ func (x *explorer) prepare(items []item, states int) {
 			x.soonest[i] = min(x.soonest[i], x.called[x.end[i]])
 		}
 	}
-	x.words = int(slots+63) / 64
-	x.occupant = append(x.occupant[:0], make([]int32, slots)...)
-	for s := range x.occupant {
-		x.occupant[s] = -1
+	x.occupant, x.admitted = slices.Repeat([]int32{none}, int(slots)), 0
+	x.slotWords = int(2*slots+63) / 64
+	x.pool()
+}
+
+// pool groups the optional operations, and assigns their bits.
+func (x *explorer) pool() {
+	x.pools = x.pools[:0]
+	index, next := map[[3]int32]int{}, int32(64*x.slotWords)
+	for i := range int32(len(x.items)) {
+		if !x.optional(i) {
+			continue
+		}
+		e := &x.items[i].effect
+		key := [3]int32{int32(e.kind), e.from, e.to}
+		if _, ok := index[key]; !ok {
+			index[key], x.pools = len(x.pools), append(x.pools, nil)
+		}
+		x.pools[index[key]], x.bit[i] = append(x.pools[index[key]], i), next
+		next++
 	}
-	x.at, x.admitted = 0, 0
-	x.admit(0)
+	x.here.limits = make(bitset, (next+63)/64)
 }
 
 // note notes, first counting and then putting, for whom the states matter that an operation needs and leaves.
@@ -304,99 +288,126 @@ func (x *explorer) missed(s keyState) bool {
 
 // admit makes the occupants those of another end.
 func (x *explorer) admit(end int32) {
-	if int(end) < len(x.ends) {
-		for called := x.called[end]; x.admitted < called; x.admitted++ {
-			slot := x.slot[x.admitted]
-			x.before[x.admitted], x.occupant[slot] = x.occupant[slot], x.admitted
-		}
-		for called := x.called[end]; x.admitted > called; {
-			x.admitted--
-			x.occupant[x.slot[x.admitted]] = x.before[x.admitted]
+	for ; int(end) < len(x.ends) && x.admitted < x.called[end]; x.admitted++ {
+		if i := x.admitted; !x.optional(i) {
+			x.before[i], x.occupant[x.bit[i]/2] = x.occupant[x.bit[i]/2], i
 		}
 	}
-	x.at = end
+	for ; int(end) < len(x.ends) && x.admitted > x.called[end]; x.admitted-- {
+		if i := x.admitted - 1; !x.optional(i) {
+			x.occupant[x.bit[i]/2] = x.before[i]
+		}
+	}
 }
 
-// left says whether an occupant of a slot is under way and has not taken effect.
-func (x *explorer) left(slot int, i int32) bool {
-	return i >= 0 && x.end[i] >= x.here.end && x.here.done[slot/64]&(1<<(slot%64)) == 0
+func (x *explorer) optional(i int32) bool { return int(x.end[i]) == len(x.items) }
+
+func (x *explorer) owed(i int32) bool { return !x.optional(i) && x.here.limits.has(x.bit[i]+1) }
+
+// left reports whether the occupant of a slot is in flight and can still take effect.
+func (x *explorer) left(i int32) bool {
+	return i >= 0 && x.end[i] >= x.here.end && !x.here.limits.has(x.bit[i]) &&
+		(x.here.limits.has(x.bit[i]+1) || x.items[i].effect.kind > seesNot)
 }
 
-func (x *explorer) do(slot int) { x.here.done[slot/64] |= 1 << (slot % 64) }
+// do records that an operation has taken effect.
+func (x *explorer) do(i int32) {
+	if x.items[i].effect.kind > seesNot {
+		x.here.limits.set(x.bit[i])
+	}
+	if !x.optional(i) {
+		x.here.limits.unset(x.bit[i] + 1)
+	}
+}
 
-// settle lets everything take effect that the rules say should, and goes on to the next return at which there is a choice. It returns false where there is
-// no way on.
+// cover applies rule 5 before a write takes effect.
+func (x *explorer) cover() {
+	x.admit(x.here.end)
+	for _, i := range x.occupant {
+		if x.left(i) && x.items[i].effect.unconditional() && !x.blocked(i) {
+			x.here.limits.unset(x.bit[i] + 1)
+		}
+	}
+}
+
+// settle applies the rules that leave no choice, and reports whether it has come to a return that needs one.
 func (x *explorer) settle() bool {
-	for {
-		if int(x.here.end) == len(x.ends) {
-			return true
-		}
-		if x.at != x.here.end {
-			x.admit(x.here.end)
-		}
+	for int(x.here.end) < len(x.ends) {
+		x.admit(x.here.end)
 		unblocked := false
-		for slot, i := range x.occupant {
-			if !x.left(slot, i) || x.blocked(i) {
+		for _, i := range x.occupant {
+			if !x.left(i) || x.blocked(i) {
 				continue
 			}
 			if e := &x.items[i].effect; e.kind <= seesNot && (e.kind == sees) == (e.from == x.here.state) {
-				x.do(slot) // rule 1
+				x.do(i) // rule 1
 				unblocked = unblocked || x.after != nil && x.followed[i]
 			}
 		}
 		if unblocked {
 			continue
 		}
-		due := x.ends[x.here.end]
-		if slot := x.slot[due]; x.here.done[slot/64]&(1<<(slot%64)) != 0 {
-			x.here.done[slot/64] &^= 1 << (slot % 64)
+		if due := x.ends[x.here.end]; !x.left(due) {
+			x.here.limits.unset(x.bit[due]) // the slot's next occupant starts as owed
+			x.here.limits.set(x.bit[due] + 1)
 			x.here.end++
-			x.furthest = max(x.furthest, x.here.end)
 			continue
 		}
 		x.count()
-		if s := x.here.state; s != unseen && !x.matters(s) {
-			x.here.state = unseen
-			continue
+		if !x.matters(x.here.state) {
+			x.here.state = unseen // rule 3
 		}
-		if x.here.state == unseen && !x.refusalAhead && x.discharge() {
-			continue
+		if x.here.state != unseen || x.refusalAhead || !x.discharge() {
+			return x.hopeful()
 		}
-		return x.hopeful()
+	}
+	return false
+}
+
+// count lists the open operations, and counts their uses of each state.
+func (x *explorer) count() {
+	x.round++
+	x.open = x.open[:0]
+	x.refused, x.appending, x.refusalAhead = false, false, x.refusals >= x.admitted
+	for _, i := range x.occupant {
+		if x.left(i) {
+			x.countOpen(i)
+		}
+	}
+	for _, pool := range x.pools {
+		for k, found := 0, false; !found && k < len(pool) && pool[k] < x.admitted; k++ {
+			if i := pool[k]; !x.here.limits.has(x.bit[i]) {
+				x.countOpen(i)
+				found = !x.blocked(i)
+			}
+		}
 	}
 }
 
-// count counts who under way cares about which state.
-func (x *explorer) count() {
-	x.round++
-	x.refused, x.refusalAhead = false, x.refusals >= x.admitted
-	for slot, i := range x.occupant {
-		if !x.left(slot, i) {
-			continue
+func (x *explorer) countOpen(i int32) {
+	x.open = append(x.open, i)
+	switch e := &x.items[i].effect; e.kind {
+	case sees:
+		if u := x.uses[e.from].at(x.round); x.blocked(i) {
+			u.others++
+		} else {
+			u.reads++
 		}
-		switch e := &x.items[i].effect; e.kind {
-		case sees:
-			if u := x.uses[e.from].at(x.round); x.blocked(i) {
-				u.others++
-			} else {
-				u.reads++
-			}
-		case seesNot:
-			if e.from < 0 { // it fits every state, and is left only because it is blocked
-				continue
-			}
+	case seesNot:
+		if e.from >= 0 { // otherwise it fits every state, and is open only because it is blocked
 			x.uses[e.from].at(x.round).others++
 			x.refused, x.refusalAhead = true, x.refusalAhead || x.blocked(i)
-		case writes:
-			x.uses[e.to].at(x.round).sources++
-		case swaps:
-			x.uses[e.from].at(x.round).others++
-			x.uses[e.to].at(x.round).sources++
-		case appends:
-			for _, g := range e.grows {
-				x.uses[g.from].at(x.round).others++
-				x.uses[g.to].at(x.round).sources++
-			}
+		}
+	case writes:
+		x.uses[e.to].at(x.round).sources++
+	case swaps:
+		x.uses[e.from].at(x.round).others++
+		x.uses[e.to].at(x.round).sources++
+	case appends:
+		x.appending = x.appending || !x.optional(i)
+		for _, g := range e.grows {
+			x.uses[g.from].at(x.round).others++
+			x.uses[g.to].at(x.round).sources++
 		}
 	}
 }
@@ -435,110 +446,100 @@ func (x *explorer) harmless(i int32) bool {
 	return false
 }
 
-// discharge is rule 4. It returns false if it is for none.
-func (x *explorer) discharge() bool {
-	found := false
-	for slot, i := range x.occupant {
-		if !x.left(slot, i) || !x.harmless(i) {
+// discharge applies rule 4, and reports whether any write has taken effect.
+func (x *explorer) discharge() (found bool) {
+	for _, i := range x.open {
+		if !x.harmless(i) {
 			continue
 		}
 		found = true
-		x.do(slot)
+		x.do(i)
 		e := &x.items[i].effect
 		if e.kind != writes || e.to == unseen || x.uses[e.to].reads == 0 {
 			continue
 		}
-		for slot, i := range x.occupant {
-			if f := &x.items[max(i, 0)].effect; x.left(slot, i) && f.kind == sees && f.from == e.to {
-				x.do(slot)
+		for _, i := range x.open {
+			if f := &x.items[i].effect; f.kind == sees && f.from == e.to {
+				x.do(i)
 			}
 		}
-		x.uses[e.to].reads = 0
 	}
 	return found
 }
 
-// hopeful is rule 6, once the state has to change.
+// hopeful applies rule 6 to the states that are gone.
 func (x *explorer) hopeful() bool {
-	if s := x.here.state; s != unseen {
-		if x.uses[s].at(x.round).sources == 0 && x.missed(s) {
-			return false
-		}
-	} else if !x.resettable() {
-		return false
-	}
-	for slot, i := range x.occupant {
-		if !x.left(slot, i) {
-			continue
-		}
-		e := &x.items[i].effect
-		if e.kind == never {
-			return false
-		}
-		if e.kind != sees && (e.kind != swaps || x.items[i].optional()) || e.from == x.here.state {
-			continue
-		}
-		if x.uses[e.from].at(x.round).sources == 0 && x.back(e.from) >= x.called[x.end[i]] {
-			return false
-		}
-	}
-	return true
-}
-
-// resettable says whether a write can leave a state that matters before one is needed. Nothing else can at an unseen state.
-func (x *explorer) resettable() bool {
-	next, first := x.resets[x.admitted], x.soonest[x.admitted]
-	for slot, i := range x.occupant {
-		if !x.left(slot, i) {
-			continue
-		}
+	reset, needed := x.resets[x.admitted], x.soonest[x.admitted]
+	for _, i := range x.open {
 		switch e := &x.items[i].effect; {
+		case e.kind == never:
+			return false
 		case e.kind == writes && e.to != unseen:
-			return true
-		case (e.kind == sees || e.kind == swaps) && !x.items[i].optional():
-			first = min(first, x.called[x.end[i]])
-		}
-	}
-	return first > next
-}
-
-// branch notes what could be next.
-func (x *explorer) branch() {
-	first := int32(len(x.choices))
-	here, due := x.here.state, x.ends[x.here.end]
-	leave := false
-	for slot, i := range x.occupant {
-		if !x.left(slot, i) {
-			continue
-		}
-		it := &x.items[i]
-		to, ok := it.effect.after(here)
-		if !ok || it.effect.kind <= seesNot || x.blocked(i) {
-			continue
-		}
-		if !x.refusalAhead {
-			switch {
-			case here != unseen && x.harmless(i):
-				leave = true
-				continue
-			case !x.refused && it.optional() && to == unseen:
-				continue // it would only be in the way
+			reset = none
+		case (e.kind == sees || e.kind == swaps) && x.owed(i) && e.from != x.here.state:
+			needed = min(needed, x.called[x.end[i]])
+			if x.uses[e.from].sources == 0 && x.back(e.from) >= x.called[x.end[i]] {
+				x.lack(e.from)
+				return false
 			}
 		}
-		x.offer(first, choice{op: i, to: to})
 	}
-	if leave {
-		// Any other write can follow from there.
-		offers := x.choices[first:]
-		x.choices = x.choices[:int(first)+len(slices.DeleteFunc(offers, func(c choice) bool {
-			k := x.items[c.op].effect.kind
-			return k == writes
-		}))]
-		x.choices = append(x.choices, choice{op: -1, to: unseen})
+	return x.here.state != unseen || reset < needed
+}
+
+// markWanted sets [use.wanted].
+func (x *explorer) markWanted() {
+	for grown := true; grown; {
+		grown = false
+		mark := func(i int32, from, to keyState) {
+			if !x.uses[from].wanted && (!x.optional(i) || x.uses[to].wanted) {
+				x.uses[from].wanted, grown = true, grown || x.optional(i) // the optional operations come last
+			}
+		}
+		for _, i := range x.open {
+			e := &x.items[i].effect
+			if e.kind == sees || e.kind == swaps {
+				mark(i, e.from, e.to)
+			}
+			for _, g := range e.grows {
+				mark(i, g.from, g.to)
+			}
+		}
 	}
-	needs := keyState(-1)
+}
+
+// canWait reports whether rule 7 applies to an operation that would leave a state.
+func (x *explorer) canWait(i int32, to keyState) bool {
+	if x.urgent(i) || x.refused || x.appending && (x.owed(i) || x.refusalAhead) {
+		return false
+	}
+	return (x.optional(i) || x.items[i].effect.unconditional()) && !x.uses[to].at(x.round).wanted
+}
+
+// branch returns the choices, best first. They are valid until the next call.
+func (x *explorer) branch() []choice {
+	x.choices = x.choices[:0]
+	here, due := x.here.state, x.ends[x.here.end]
+	if here != unseen && x.uses[here].at(x.round).sources == 0 && x.missed(here) {
+		x.lack(here) // rule 6 forbids leaving it
+	} else {
+		x.markWanted()
+		for _, i := range x.open {
+			e := &x.items[i].effect
+			if to, ok := e.after(here); ok && e.kind > seesNot && !x.blocked(i) && !x.canWait(i, to) {
+				x.offer(choice{op: i, to: to})
+			}
+		}
+	}
+	for _, i := range x.open {
+		if x.urgent(i) && !x.owed(i) {
+			x.choices = append(x.choices, choice{op: i, to: here, skip: true})
+		}
+	}
+	needs := keyState(none)
 	if e := &x.items[due].effect; e.kind == sees || e.kind == swaps {
 		needs = e.from
+		x.lack(needs)
 	}
 	rank := func(c choice) int32 {
 		switch {
@@ -546,51 +547,35 @@ func (x *explorer) branch() {
 			return -2
 		case c.to == needs:
 			return -1
-		case c.op < 0:
-			return int32(len(x.items))
 		}
 		return x.end[c.op]
 	}
-	slices.SortStableFunc(x.choices[first:], func(a, b choice) int { return cmp.Compare(rank(a), rank(b)) })
-	x.stack = append(x.stack, turn{x.here.end, x.here.state, first, first, int32(len(x.choices))})
-	x.saved = append(x.saved, x.here.done...)
+	slices.SortStableFunc(x.choices, func(a, b choice) int {
+		return cmp.Or(x.price(x.here.end, a)-x.price(x.here.end, b), int(rank(a)-rank(b)))
+	})
+	return x.choices
 }
 
-// offer adds a choice, unless there is one with the same effect that returns earlier (rule 2).
-func (x *explorer) offer(first int32, c choice) {
-	e := &x.items[c.op].effect
-	for n := int(first); n < len(x.choices); n++ {
-		if o := &x.choices[n]; x.items[o.op].effect.same(e) && x.exchangeable(o.op, c.op) {
-			if x.end[c.op] < x.end[o.op] || x.end[c.op] == x.end[o.op] && c.op < o.op {
-				o.op = c.op
-			}
+// offer adds a choice, unless rule 2 prefers another.
+func (x *explorer) offer(c choice) {
+	for n, other := range x.choices {
+		switch {
+		case other.to != c.to:
+		case x.replaces(other.op, c.op):
+			return
+		case x.replaces(c.op, other.op):
+			x.choices[n] = c
 			return
 		}
 	}
 	x.choices = append(x.choices, c)
 }
 
-// next goes to the next choice that was not tried. It returns false if there is none, or no step left.
-func (x *explorer) next() bool {
-	for len(x.stack) > 0 {
-		t := &x.stack[len(x.stack)-1]
-		if t.next < t.last {
-			if x.steps >= x.budget {
-				return false
-			}
-			x.steps++
-			c := x.choices[t.next]
-			t.next++
-			x.here.end, x.here.state = t.end, c.to
-			copy(x.here.done, x.saved[len(x.saved)-x.words:])
-			if c.op >= 0 {
-				x.do(int(x.slot[c.op]))
-			}
-			return true
-		}
-		x.choices = x.choices[:t.first]
-		x.stack = x.stack[:len(x.stack)-1]
-		x.saved = x.saved[:len(x.saved)-x.words]
+// replaces reports whether rule 2 prefers i to j. Both would leave the same state.
+func (x *explorer) replaces(i, j int32) bool {
+	e, f := &x.items[i].effect, &x.items[j].effect
+	if x.optional(i) && x.optional(j) && e.kind == swaps && f.kind == writes {
+		return true // j can take any later place of i
 	}
-	return false
+	return x.end[i] <= x.end[j] && e.same(f) && x.exchangeable(i, j) && (e.kind == writes || x.owed(i) || !x.owed(j))
 }

@@ -122,6 +122,9 @@ func TestKnownHistories(t *testing.T) {
 		{"an unknown put nobody saw under an append that was seen", yes, []Operation{put("a").by(1, 1, 0), add("b").by(2, 3, 4), get("ab").by(3, 5, 6)}},
 		{"what appends built is not what an unknown put wrote", yes, []Operation{put("ab").by(1, 1, 0), add("a").by(2, 2, 3), add("b").by(2, 4, 5), get("ab").by(3, 6, 7), del().by(2, 8, 9), get("").by(3, 10, 11), get("ab").by(3, 12, 13)}},
 		{"either of two unknown puts was seen first", yes, []Operation{put("a").by(1, 1, 0), put("a").by(2, 1, 0), get("a").by(3, 2, 3), del().by(3, 4, 5), get("").by(3, 6, 7), get("a").by(3, 8, 9)}},
+		{"an unknown append cannot stand in for an unknown put", yes, []Operation{
+			put("a").by(1, 1, 0), add("a").by(2, 1, 0), get("a").by(3, 2, 3), get("aa").by(3, 4, 5), add("a").by(3, 6, 7),
+		}},
 		{"an unknown get", yes, []Operation{get("").by(1, 1, 0), put("a").by(2, 2, 3), get("a").by(2, 4, 5)}},
 		{"an operation that does not exist", no, []Operation{{Op: 9, Key: "x", Call: 1, Return: 2}}},
 		{"keys do not meet", yes, []Operation{put("a").on("x").by(1, 1, 2), get("").on("y").by(1, 3, 4), get("a").on("x").by(1, 5, 6)}},

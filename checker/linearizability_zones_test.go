@@ -94,14 +94,16 @@ func TestTheTiersAgreeWithPorcupine(t *testing.T) {
 				want = VerdictNotLinearizable
 			}
 			items, start := w.values.effects(slices.Clone(k.items), "")
-			answer := w.explorer.search(items, start, len(w.values.names), 1_000_000)
+			answer, _ := w.search(segment{items, start}, 1_000_000)
 			require.Equal(t, legal, answer == possible, "seed %d, key %s: the search alone", seed, k.name)
 			require.NotEqual(t, spent, answer)
 			narrower, ok := w.windows.narrow(items, start, len(w.values.names))
 			if !ok {
 				count["impossible times"]++
+			} else {
+				answer, _ = w.search(segment{slices.Clone(narrower), start}, 1_000_000)
+				ok = answer == possible
 			}
-			ok = ok && w.explorer.search(narrower, start, len(w.values.names), 1_000_000) == possible
 			require.Equal(t, legal, ok, "seed %d, key %s: the search with narrower times", seed, k.name)
 			found := w.zones.check(items, start, &w.values)
 			switch found {

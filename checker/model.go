@@ -96,6 +96,7 @@ type trial struct {
 	spent  bool
 	steps  int
 	labels Labels
+	ties   ties
 }
 
 // input is an operation as porcupine carries it.

@@ -1,6 +1,6 @@
 package spec
 
-// The guards that actions rest on. They are generic so that package invariants, whose terms are wide, goes by the very same
+// The guards that actions rest on. They are generic so that the checker, whose terms are wide, goes by the very same
 // ones that the search has tried.
 
 // number is a term or an index.
