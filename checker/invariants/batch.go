@@ -76,41 +76,34 @@ func (n *node) followsBatch(a *arrival) bool {
 	})
 }
 
-// orBatch returns v, the result of checking a step against its last message alone, unless the step ends a batch.
-func (c *Checker) orBatch(s *step, v *Violation) *Violation {
-	if v == nil || len(s.n.batch) == 0 {
-		return v
-	}
-	return c.refinesBatch(s)
-}
-
-func (c *Checker) refinesBatch(s *step) *Violation {
-	o, batch := s.o, append(slices.Clip(s.n.batch), s.n.batched(s.event))
+func (c *Checker) refinesBatch(s *step) {
+	o, batch := s.o, append(slices.Clip(s.n.batch), s.n.batched(s.at.Event))
 	if slices.ContainsFunc(batch, func(in batched) bool { return in.unexplained }) {
-		return nil
+		return
 	}
 	last := &batch[len(batch)-1].arrival
-	v := justify(batch, c.entersTerm(s, last), func(in *batched) bool { return in.term == o.Term },
-		func(in *batched) *Violation { return c.entersTerm(s, &in.arrival) })
-	if c.unwaived(v) == nil && s.votes() {
-		v = c.grantsVoteIn(s, batch)
+	c.report(s.at, justify(batch, c.entersTerm(s, last), func(in *batched) bool { return in.term == o.Term },
+		func(in *batched) *Violation { return c.entersTerm(s, &in.arrival) }))
+	if s.votes() {
+		c.report(s.at, c.grantsVoteIn(s, batch))
 	}
-	if c.unwaived(v) == nil && s.elected {
-		v = c.becomesLeader(s)
+	if s.elected {
+		c.report(s.at, c.becomesLeader(s))
 	}
-	if c.unwaived(v) == nil && (o.Changed != 0 || s.renewed) {
-		v = c.changesLog(s, last)
+	if o.Changed != 0 || s.renewed {
+		v := c.changesLog(s, last)
 		if v != nil && !s.renewed && o.Role != raftdef.Leader {
 			v = s.takesEntriesOf(batch)
 		}
+		c.report(s.at, v)
 	}
-	if c.unwaived(v) == nil && o.Commit > s.was.commit {
-		v = c.advancesCommit(s, last)
+	if o.Commit > s.was.commit {
+		v := c.advancesCommit(s, last)
 		if v != nil && o.Role != raftdef.Leader {
 			v = c.advancesCommitIn(s, batch)
 		}
+		c.report(s.at, v)
 	}
-	return v
 }
 
 // justify returns nil if v is nil, or if a relevant input passes a check. Otherwise, it returns the violation of the

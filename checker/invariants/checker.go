@@ -43,8 +43,6 @@ type Checker struct {
 	// leases says that leaders may serve reads by lease, promise how long whoever answers one elects no other.
 	leases  bool
 	promise time.Duration
-	// thorough disables the fast path of judgeUsual.
-	thorough bool
 	// step is the observation being checked. A local variable would escape to the heap.
 	step step
 
@@ -94,9 +92,6 @@ func New(voters int, properties []string) (*Checker, error) {
 	if properties == nil {
 		c.on = 1<<len(invariants) - 1
 	}
-	for i := range invariants {
-		c.thorough = c.thorough || c.checks(1<<i) && !invariants[i].fast
-	}
 	return c, nil
 }
 
@@ -135,7 +130,8 @@ func (c *Checker) meet(id raftdef.NodeID) *node {
 // checks says whether a property is to be checked.
 func (c *Checker) checks(p properties) bool { return c.on&p != 0 }
 
-// report remembers the first violation and says when it was.
+// report records v unless it is nil, waived or not the first, and returns the first violation. A check with several
+// clauses reports each, so that a waived one hides no other.
 func (c *Checker) report(at Moment, v *Violation) *Violation {
 	if v != nil {
 		c.record(at, v)

@@ -19,7 +19,7 @@ func (c *Checker) takeCommit(s *step) {
 	if o.Commit <= s.known || o.Commit <= s.was.commit || o.Commit > o.LastIndex {
 		return
 	}
-	s.claim = o.Commit
+	s.claim, s.changed = o.Commit, s.changed|firstCommit
 	log := &s.n.log
 	if log.base > s.known || log.vague > s.known || !holds(log, &c.committed, s.known) {
 		return

@@ -26,19 +26,13 @@ import (
 // proof (dissertation, appendix B.3).
 func (c *Checker) committedEntries(s *step) *Violation {
 	if s.o.Base != s.was.base || s.boot && s.o.Base != 0 {
-		if v := c.unwaived(c.baseCommitted(s)); v != nil {
-			return v
-		}
+		c.report(s.at, c.baseCommitted(s))
 	}
 	if s.o.Commit > s.was.commit {
-		if v := c.unwaived(c.commitCovers(s)); v != nil {
-			return v
-		}
+		c.report(s.at, c.commitCovers(s))
 	}
 	if s.claim != 0 {
-		if v := c.unwaived(c.commitBacked(s)); v != nil {
-			return v
-		}
+		c.report(s.at, c.commitBacked(s))
 	}
 	if s.fork != 0 {
 		return c.committedKept(s)
@@ -68,9 +62,6 @@ func (c *Checker) commitBacked(s *step) *Violation {
 	if s.o.Role == raftdef.Leader && term != s.o.Term {
 		return s.violated(failure.CommittedEarlierTerm, facts{Index: i, EntryTerm: term})
 	}
-	if c.backedPlainly(s, i) {
-		return nil
-	}
 	var short []raftdef.Member
 	var who []raftdef.NodeID
 	var side string
@@ -85,21 +76,6 @@ func (c *Checker) commitBacked(s *step) *Violation {
 	}
 	return s.outvoted(failure.CommittedByMinority, failure.CommittedByOneSide,
 		facts{Index: i, EntryTerm: term, Text: side}, short, who)
-}
-
-// backedPlainly is the case of nearly every commit, at less cost: of a leader whose configuration did not change, and is not joint.
-func (c *Checker) backedPlainly(s *step, i raftdef.Index) bool {
-	g := s.n.latest()
-	if s.changes > 0 || s.applied || g.config == nil || s.o.Role != raftdef.Leader || len(g.config.Outgoing) > 0 {
-		return false
-	}
-	copies := 0
-	for k := range g.config.Voters {
-		if c.hasOnDisk(&g.config.Voters[k], s, i) {
-			copies++
-		}
-	}
-	return copies >= c.quorums.Commit(len(g.config.Voters))
 }
 
 // hasOnDisk says whether a member has on its disk what the node of this step has up to an index.

@@ -43,9 +43,7 @@ func (c *Checker) configurationChanges(s *step) *Violation {
 	}
 	if s.changes > 0 && o.Role == raftdef.Leader {
 		for k := len(n.configurations) - s.changes; k < len(n.configurations); k++ {
-			if v := c.unwaived(c.change(s, k)); v != nil {
-				return v
-			}
+			c.report(s.at, c.change(s, k))
 		}
 	}
 	if s.renewed || s.rolledBack || s.changes > 0 || o.Configuration != n.shown || o.ConfigurationIndex != s.was.configuredAt {

@@ -70,6 +70,7 @@ func (n *node) latest() configured { return n.configurations[len(n.configuration
 
 // takeConfiguration records a configuration entry that a node has appended.
 func (s *step) takeConfiguration(e *raftdef.Entry) {
+	s.changed |= reconfigured
 	if s.o.InForceWhenApplied {
 		s.propose(e.Index)
 		return

@@ -87,9 +87,9 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 	}
 	n.pending = append(n.pending, p)
 	if n.seen.boot != 0 && n.event == at.Event {
-		return c.report(at, c.settle(n))
+		c.settle(at, n)
 	}
-	return nil
+	return c.first
 }
 
 // Owes reports whether messages sent or reads served by a node still need an observation to be checked.
@@ -191,7 +191,7 @@ func (c *Checker) promiseToSelf(s *step) {
 }
 
 // settle judges pending promises by what the node has on its disk now.
-func (c *Checker) settle(n *node) *Violation {
+func (c *Checker) settle(at Moment, n *node) {
 	for k := range n.pending {
 		p := &n.pending[k]
 		if p.Kind == EntryPromise && p.Term < n.seen.term {
@@ -205,12 +205,10 @@ func (c *Checker) settle(n *node) *Violation {
 		}
 		if v == nil {
 			n.promise(p)
-		} else if c.unwaived(v) != nil {
-			return v
 		}
+		c.report(at, v)
 	}
 	n.pending = n.pending[:0]
-	return nil
 }
 
 func (c *Checker) voteKept(n *node, p *Promise) *Violation {

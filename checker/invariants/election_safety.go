@@ -60,15 +60,11 @@ func (v *votes) gave(term raftdef.Term, to raftdef.NodeID, which raftdef.Incarna
 // about the history variable elections, written by BecomeLeader, whose guard is the majority: Lemma 2 of the proof
 // (dissertation, appendix B.3).
 func (c *Checker) electionSafety(s *step) *Violation {
-	id, term := s.n.id, s.o.Term
-	first, taken := c.leaders[term]
-	if !taken {
-		c.leaders[term], c.led = id, max(c.led, term)
-	}
+	id, term, first := s.n.id, s.o.Term, s.earlierLeader
 	switch {
-	case !c.checks(electionSafety):
+	case !s.elected:
 		return nil
-	case !taken:
+	case first == raftdef.None:
 		return c.electedByMajority(s)
 	case first == id:
 		return violation(failure.ElectedTwice, facts{Node: id, Term: term})

@@ -21,7 +21,7 @@ import (
 // one. The Raft paper and Ongaro's TLA+ specification know no such loss.
 func (c *Checker) incarnations(s *step) *Violation {
 	n, now, was := s.n, s.o.Incarnation, s.wasIncarnation
-	if now == 0 {
+	if now == 0 || !s.boot {
 		return nil
 	}
 	if !n.wiped {

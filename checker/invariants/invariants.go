@@ -5,51 +5,55 @@ type invariant struct {
 	name string
 	// check verifies one observation. It is nil for a property that only other calls can violate.
 	check func(*Checker, *step) *Violation
-	// needed, if set, reports whether an observation can have violated the property.
-	needed func(*step) bool
-	// fast reports that judgeUsual covers the property. Otherwise every observation takes the slow path.
-	fast bool
+	// after holds the changes that can break the property. Without any, every change is checked.
+	after change
 }
 
 // invariants are checked in this order. A new one goes at the end.
 var invariants = [...]invariant{
-	{name: "election-safety", fast: true}, // see judge
-	{"leader-append-only", (*Checker).leaderAppendOnly, func(s *step) bool { return s.fork != 0 }, true},
-	{"log-matching", (*Checker).logMatching, func(s *step) bool { return s.mismatch != 0 }, true},
-	{"leader-completeness", (*Checker).leaderCompleteness, func(s *step) bool { return s.elected || s.claim != 0 }, true},
-	{"state-machine-safety", (*Checker).stateMachineSafety, (*step).appliesEntries, true},
-	{"committed-entries", (*Checker).committedEntries, (*step).touchesCommitted, true},
-	{"durable-promises", (*Checker).durablePromises, nil, true},
-	{"durable-state", (*Checker).durableState, nil, true},
-	{"monotonic", (*Checker).monotonic, nil, true},
-	{name: "client-once", fast: true}, // see Applied
-	{"configuration-changes", (*Checker).configurationChanges, nil, true},
-	{"incarnations", (*Checker).incarnations, func(s *step) bool { return s.boot }, true},
-	{"refinement", (*Checker).refinement, nil, true},
+	{"election-safety", (*Checker).electionSafety, roleChanged | termChanged},
+	{"leader-append-only", (*Checker).leaderAppendOnly, truncated},
+	{"log-matching", (*Checker).logMatching, diverged},
+	{"leader-completeness", (*Checker).leaderCompleteness, roleChanged | termChanged | firstCommit},
+	{"state-machine-safety", (*Checker).stateMachineSafety, appliedMoved},
+	{"committed-entries", (*Checker).committedEntries, commitMoved | truncated | compacted},
+	{"durable-promises", (*Checker).durablePromises, truncated},
+	{"durable-state", (*Checker).durableState, termChanged},
+	{"monotonic", (*Checker).monotonic, termChanged | appended | commitMoved | appliedMoved},
+	{name: "client-once"}, // see Applied
+	{"configuration-changes", (*Checker).configurationChanges, anyChange &^ progress},
+	{"incarnations", (*Checker).incarnations, booted},
+	{"refinement", (*Checker).refinement, anyChange &^ (synced | appliedMoved)},
 }
 
-func (s *step) appliesEntries() bool { return s.o.Applied > s.was.applied }
-
-func (s *step) touchesCommitted() bool {
-	return s.o.Commit > s.was.commit || s.fork != 0 || s.o.Base != s.was.base || s.boot
-}
+// concerned holds the properties to check after each set of changes.
+var concerned = func() (all [anyChange + 1]properties) {
+	for i, p := range invariants {
+		for changes := range anyChange + 1 {
+			if p.check != nil && (p.after == 0 || p.after&changes != 0) {
+				all[changes] |= 1 << i
+			}
+		}
+	}
+	return all
+}()
 
 // properties is a set of indexes into invariants.
 type properties uint32
 
-// The properties that are also checked outside of judge, in the order of invariants.
+// The properties that are also needed outside the table, in the order of invariants.
 const (
-	electionSafety properties = 1 << iota
+	_ properties = 1 << iota
 	_
 	logMatching
-	leaderCompleteness
+	_
 	stateMachineSafety
-	committedEntries
+	_
 	durablePromises
-	durableState
-	monotonic
+	_
+	_
 	clientOnce
-	configurationChanges
+	_
 	_
 	refinement
 )
@@ -60,21 +64,4 @@ func names() []string {
 		all[i] = invariants[i].name
 	}
 	return all
-}
-
-// judge checks an observation against every enabled invariant.
-func (c *Checker) judge(s *step) *Violation {
-	if s.elected { // other checks need the leaders, so they are recorded even if election-safety is disabled
-		if v := c.electionSafety(s); v != nil {
-			return v
-		}
-	}
-	for i, p := range invariants {
-		if p.check != nil && c.checks(1<<i) && (p.needed == nil || p.needed(s)) {
-			if v := c.unwaived(p.check(c, s)); v != nil {
-				return v
-			}
-		}
-	}
-	return nil
 }

@@ -14,7 +14,7 @@ import "raftsim/internal/failure"
 // Lemma 3 of the proof (dissertation, appendix B.3).
 func (c *Checker) leaderAppendOnly(s *step) *Violation {
 	term := s.o.Term
-	if s.boot || s.was.term != term || c.leaders[term] != s.n.id {
+	if s.fork == 0 || s.boot || s.was.term != term || c.leaders[term] != s.n.id {
 		return nil
 	}
 	kind := failure.LeaderOverwrote

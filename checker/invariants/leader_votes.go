@@ -17,7 +17,7 @@ type leaderVote struct {
 func (c *Checker) takeLeaderVote(s *step) {
 	n, o := s.n, s.o
 	batched := len(n.batch) > 0
-	asked := !batched && n.heard.in(s.event).kind == raftdef.MsgRequestVote
+	asked := !batched && n.heard.in(s.at.Event).kind == raftdef.MsgRequestVote
 	if s.boot || asked || !s.votes() || c.leaders[o.Term] != o.Vote {
 		return
 	}

@@ -132,7 +132,7 @@ func (c *Checker) ClockSet(id raftdef.NodeID) {
 const longAgo = -1 << 62
 
 // promised is for how much longer a node has to keep to the leader that it answered.
-func (s *step) promised() time.Duration { return max(s.n.keeping.until-s.at, 0) }
+func (s *step) promised() time.Duration { return max(s.n.keeping.until-s.at.At, 0) }
 
 // mayElect says whether that is over.
 func (s *step) mayElect() bool { return spec.MayElect(uint64(s.promised())) }

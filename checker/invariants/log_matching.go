@@ -79,6 +79,9 @@ func (m *matching) forget(i raftdef.Index) {
 // Raft paper §5.3, Figure 3. In Ongaro's TLA+ specification this is about the history variable allLogs:
 // Lemma 4 of the proof (dissertation, appendix B.3), LogMatching in later editions of raft.tla.
 func (c *Checker) logMatching(s *step) *Violation {
+	if s.mismatch == 0 {
+		return nil
+	}
 	id, i, log := s.n.id, s.mismatch, &s.n.log
 	for k := 1; k < len(c.nodes); k++ {
 		other := &c.nodes[k]

@@ -461,20 +461,16 @@ func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violatio
 }
 
 // keepsClaims asks, after an event, whether a node is what it said in messages, and was right to serve reads.
-func (c *Checker) keepsClaims(n *node) *Violation {
+func (c *Checker) keepsClaims(at Moment, n *node) {
 	term, commit := n.claimed, n.claimedCommit
 	n.claimed, n.claimedCommit, n.owing = 0, 0, false
 	if term != 0 && c.leaders[term] != n.id {
-		if v := c.unwaived(violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term})); v != nil {
-			return v
-		}
+		c.report(at, violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term}))
 	}
 	if commit > n.seen.commit {
-		if v := c.unwaived(n.announcesTooMuch(commit)); v != nil {
-			return v
-		}
+		c.report(at, n.announcesTooMuch(commit))
 	}
-	return c.servesReads(n)
+	c.servesReads(at, n)
 }
 
 // announcesTooMuch reports a message whose commit index exceeds the observed one. A sole voter on a blocking host may

@@ -96,9 +96,13 @@ func (s *state) leads() bool { return s.boot != 0 && s.role == raftdef.Leader }
 // was written in, which makes the processor wait.
 func (s *state) take(o *Observation) {
 	s.boot, s.role, s.term, s.vote, s.base = o.Boot, o.Role, o.Term, o.Vote, o.Base
-	s.last, s.durable, s.durableTerm, s.durableVote = o.LastIndex, durable(o), o.DurableTerm, o.DurableVote
-	s.synced, s.baseTerm = o.DurableIndex, o.BaseTerm
-	s.commit, s.applied, s.configuredAt = o.Commit, o.Applied, o.ConfigurationIndex
+	s.baseTerm, s.durableTerm, s.durableVote = o.BaseTerm, o.DurableTerm, o.DurableVote
+	s.configuredAt = o.ConfigurationIndex
+	s.takeProgress(o)
+}
+
+func (s *state) takeProgress(o *Observation) {
+	s.last, s.synced, s.durable, s.commit, s.applied = o.LastIndex, o.DurableIndex, durable(o), o.Commit, o.Applied
 }
 
 // durable is up to where a node has its log on the disk, or a snapshot in its place.

@@ -2,7 +2,7 @@ package invariants
 
 import (
 	"fmt"
-	"time"
+	"math/bits"
 
 	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
@@ -10,11 +10,11 @@ import (
 
 // step is one observation that showed something new, beside what was known before it.
 type step struct {
-	n *node
-	o *Observation
-	// event is the one after which it was made, at when that was.
-	event uint64
-	at    time.Duration
+	n  *node
+	o  *Observation
+	at Moment
+	// changed selects the invariants to check.
+	changed change
 	// was is the node's state before; after a boot its role, commit and applied are those of a fresh node.
 	was *state
 	// boot says that this is the first sight of the node since it booted.
@@ -23,6 +23,8 @@ type step struct {
 	wasIncarnation raftdef.Incarnation
 	// elected says that the node was not seen to lead this term before.
 	elected bool
+	// earlierLeader is the node that was elected in the same term before, or None.
+	earlierLeader raftdef.NodeID
 	// storesLeader reports that the new vote is a [leaderVote].
 	storesLeader bool
 
@@ -64,98 +66,112 @@ type step struct {
 // Observe checks a node's state after an event, and returns the first violation or nil. Call it after every event that
 // changed the node, including the last before a crash, and whenever [Checker.Owes] returns true. It does not retain o.
 func (c *Checker) Observe(at Moment, o *Observation) *Violation {
-	if o.Node-1 >= raftdef.NodeID(len(c.nodes)-1) && c.node(o.Node) == nil {
+	n := c.node(o.Node)
+	if n == nil {
 		return c.report(at, violation(failure.UnknownNode, facts{Node: o.Node, Limit: mostNodes}))
 	}
-	n := &c.nodes[o.Node]
-	s := &n.seen
-	if n.goesOn(o) && c.first == nil {
-		if o.Changed == 0 && s.last == o.LastIndex && s.synced == o.DurableIndex && s.commit == o.Commit && s.applied == o.Applied {
-			n.event = at.Event
-			if len(n.pending) == 0 && !n.owing {
-				return nil
-			}
-			return c.report(at, c.keeps(n))
-		}
-		if !c.thorough && n.grows(o) {
-			return c.report(at, c.observeUsual(at, n, o))
-		}
-	}
-	if c.first != nil {
-		return c.first
-	}
-	return c.report(at, c.observe(at, n, o))
+	return c.observe(at, n, o, n.stateChanges(o))
 }
 
 // ObserveProgress is a faster [Checker.Observe]. The caller guarantees that only LastIndex, Changed, Suffix,
 // DurableIndex, Commit and Applied differ from the previous observation of the same boot.
 func (c *Checker) ObserveProgress(at Moment, o *Observation) *Violation {
-	if o.Node < raftdef.NodeID(len(c.nodes)) && c.first == nil && !c.thorough {
-		if n := &c.nodes[o.Node]; n.seen.boot == o.Boot && n.grows(o) {
-			return c.report(at, c.observeUsual(at, n, o))
-		}
+	if n := c.known(o.Node); n != nil && n.seen.boot == o.Boot {
+		return c.observe(at, n, o, 0)
 	}
 	return c.Observe(at, o)
 }
 
-// observe judges an observation that shows something new.
-func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
-	s := &c.step
-	*s = step{n: n, o: o, event: at.Event, at: at.At, was: &n.seen, known: c.Committed()}
-	if v := inconsistent(n, o); v != nil {
-		return v
+// observe is the path of every observation:
+//
+//	compare ──► validate ──► update the shadow ──► check the table ──► keep the state ──► check the messages
+//
+// The invariants see the new log beside the previous state, so the state is kept only after them. The messages of the
+// event must agree with the new state, so they come last. Skipping the stages that a change does not concern saves a
+// tenth of a busy run.
+func (c *Checker) observe(at Moment, n *node, o *Observation, changed change) *Violation {
+	if c.first != nil {
+		return c.first
 	}
-	if n.seen.boot != 0 && o.Boot != n.seen.boot {
-		c.Down(at, n.id)
+	changed |= n.seen.progressChanges(o)
+	if changed != 0 {
+		if v := inconsistent(n, o); v != nil {
+			return c.report(at, v)
+		}
+		changed |= truncated.when(o.Changed != 0 && o.Changed < n.log.n || durable(o) < max(n.acked.index, n.older))
+		if concerned[changed&anyChange] != 0 {
+			s := &c.step
+			*s = step{}
+			s.n, s.o, s.at, s.changed, s.was, s.known = n, o, at, changed, &n.seen, c.Committed()
+			c.updateShadow(s)
+			for due := concerned[s.changed&anyChange] & c.on; due != 0 && c.first == nil; due &= due - 1 {
+				c.report(s.at, invariants[bits.TrailingZeros32(uint32(due))].check(c, s))
+			}
+			if c.first == nil && (s.elected || s.claim != 0) {
+				c.promiseToSelf(s)
+			}
+			if s.changed&^progress != 0 {
+				c.keepState(s)
+			}
+		}
+		n.seen.takeProgress(o)
 	}
+	n.event = at.Event
+	if len(n.pending) > 0 && c.first == nil {
+		c.settle(at, n)
+	}
+	if n.owing && c.first == nil {
+		c.keepsClaims(at, n)
+	}
+	return c.first
+}
+
+// updateShadow applies a valid observation to the node's log, the committed log, the configurations and the leaders. It
+// runs whichever properties are enabled, and leaves its findings in the step.
+func (c *Checker) updateShadow(s *step) {
+	n, o := s.n, s.o
 	s.boot = o.Boot != n.seen.boot
+	if s.boot && n.seen.boot != 0 {
+		c.Down(s.at, n.id)
+	}
 	if s.boot && o.Incarnation != 0 {
 		s.wasIncarnation, n.incarnation = n.incarnation, o.Incarnation
 	}
-	s.elected = o.Role == raftdef.Leader && (s.was.role != raftdef.Leader || s.was.term != o.Term)
-
-	c.takeLog(s)
-	c.takeCommit(s)
+	if s.changed&(appended|compacted) != 0 {
+		c.takeLog(s)
+	}
+	if o.Commit > s.known {
+		c.takeCommit(s)
+	}
+	if s.changed&^progress == 0 {
+		return
+	}
+	s.changed |= truncated.when(s.fork != 0) // a snapshot may have replaced the log
 	if o.InForceWhenApplied {
 		c.takeApplied(s)
 	}
 	if o.FollowsVote {
 		c.takeLeaderVote(s)
 	}
-	v := c.judge(s)
+	s.elected = o.Role == raftdef.Leader && (s.was.role != raftdef.Leader || s.was.term != o.Term)
+	s.earlierLeader = c.leaders[o.Term]
+	if s.elected && s.earlierLeader == raftdef.None {
+		c.leaders[o.Term], c.led = n.id, max(c.led, o.Term)
+	}
+}
 
+// keepState makes the observed state the node's previous one.
+func (c *Checker) keepState(s *step) {
+	n, o := s.n, s.o
 	if s.was.leads() && !s.boot && (o.Role != raftdef.Leader || o.Term != s.was.term) {
 		c.stepsDown(n, o.Commit)
 	}
-	compacted := o.Base > s.was.base
-	n.boots, n.event, n.shown, n.readsUntold = o.Boot, at.Event, o.Configuration, o.ReadsUntold
-	n.wiped = false
+	shorter := o.Base > s.was.base
+	n.boots, n.shown, n.readsUntold, n.wiped = o.Boot, o.Configuration, o.ReadsUntold, false
 	n.seen.take(o)
-	if compacted {
+	if shorter {
 		c.forget()
 	}
-	return c.keepsPromises(s, v)
-}
-
-// keepsPromises judges, unless v is wrong already, what the node has promised and said by what it is after the event.
-func (c *Checker) keepsPromises(s *step, v *Violation) *Violation {
-	n, v := s.n, c.unwaived(v)
-	if v == nil && (s.elected || s.claim != 0 || len(n.pending) > 0) {
-		c.promiseToSelf(s)
-		v = c.unwaived(c.settle(n))
-	}
-	if v == nil && n.owing {
-		v = c.keepsClaims(n)
-	}
-	return v
-}
-
-// keeps judges what the node has said in messages by what it is after the event.
-func (c *Checker) keeps(n *node) *Violation {
-	if v := c.unwaived(c.settle(n)); v != nil {
-		return v
-	}
-	return c.keepsClaims(n)
 }
 
 // takeLog brings the node's shadow up to date, at a cost of the entries handed over.
@@ -203,7 +219,7 @@ func (c *Checker) takeLog(s *step) {
 		place := log.add()
 		place.term, place.hash = last.term, last.hash // in two words, as they are read soon
 		if match && i > log.vague && !c.matching.add(i, last) && s.mismatch == 0 {
-			s.mismatch = i
+			s.mismatch, s.changed = i, s.changed|diverged
 		}
 		if e.Kind == raftdef.EntryConfiguration && !s.renewed {
 			s.takeConfiguration(e)

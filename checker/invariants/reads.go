@@ -272,14 +272,11 @@ func (n *node) takeRound(m *raftdef.Message) {
 }
 
 // servesReads asks, after an event, whether the node may have served the reads that it has.
-func (c *Checker) servesReads(n *node) *Violation {
+func (c *Checker) servesReads(at Moment, n *node) {
 	for k := range n.due {
-		if v := c.unwaived(c.servesRead(n, &n.due[k])); v != nil {
-			return v
-		}
+		c.report(at, c.servesRead(n, &n.due[k]))
 	}
 	n.due = n.due[:0]
-	return nil
 }
 
 // servesRead is about ServeRead, and all that has to come before it.

@@ -47,7 +47,7 @@ import (
 func (c *Checker) refinement(s *step) *Violation {
 	if !s.boot && s.o.Term > s.was.term && s.o.Vote == s.n.id {
 		// This counts before the first message has arrived, too: the request for votes may leave much later.
-		s.n.stood = standing{s.o.Term, s.n.log.last(), s.n.lastTerm(), s.n.heard.in(s.event).handsOver(s.o.Term)}
+		s.n.stood = standing{s.o.Term, s.n.log.last(), s.n.lastTerm(), s.n.heard.in(s.at.Event).handsOver(s.o.Term)}
 	}
 	if s.elected {
 		s.n.first = s.was.last + 1
@@ -58,7 +58,7 @@ func (c *Checker) refinement(s *step) *Violation {
 	if s.boot {
 		return c.restarts(s)
 	}
-	a, o, was := s.n.heard.in(s.event), s.o, s.was
+	a, o, was := s.n.heard.in(s.at.Event), s.o, s.was
 	var v *Violation
 	if o.Term != was.term || o.Role != was.role || o.Vote != was.vote {
 		v = c.unwaived(c.entersTerm(s, a))
@@ -75,7 +75,11 @@ func (c *Checker) refinement(s *step) *Violation {
 	if v == nil && o.Commit > was.commit {
 		v = c.advancesCommit(s, a)
 	}
-	return c.orBatch(s, v)
+	if v != nil && len(s.n.batch) > 0 { // an earlier input may justify the step
+		c.refinesBatch(s)
+		return nil
+	}
+	return v
 }
 
 // votes reports whether the step grants another node a vote.
@@ -86,7 +90,7 @@ func (s *step) votes() bool {
 }
 
 // unexplained reports whether the step was caused by a message of unknown meaning.
-func (s *step) unexplained() bool { return s.event != 0 && s.n.unexplained == s.event }
+func (s *step) unexplained() bool { return s.at.Event != 0 && s.n.unexplained == s.at.Event }
 
 // restarts is about Restart. What is on the disk is for durable-promises to ask.
 func (c *Checker) restarts(s *step) *Violation {
@@ -309,9 +313,6 @@ func (c *Checker) commitsByCounting(s *step) *Violation {
 	if term := n.log.term(o.Commit); !spec.CommitsByCounting(term, o.Term) {
 		return s.violated(failure.CommitsEarlierTerm, facts{Index: o.Commit, EntryTerm: term})
 	}
-	if c.countedPlainly(s) {
-		return nil
-	}
 	has := func(m *raftdef.Member) bool {
 		if m.ID == n.id {
 			return durable(o) >= o.Commit
@@ -327,26 +328,6 @@ func (c *Checker) commitsByCounting(s *step) *Violation {
 	}
 	return s.outvoted(failure.CommitsByMinority, failure.CommitsByOneSide,
 		facts{Index: o.Commit, Text: changing(s.configuration(), short)}, short, who)
-}
-
-// countedPlainly is the case of nearly every commit, at less cost: of a majority by the latest configuration, which is not joint.
-func (c *Checker) countedPlainly(s *step) bool {
-	n, o, g := s.n, s.o, s.n.latest().config
-	if g == nil || len(g.Outgoing) > 0 {
-		return false
-	}
-	copies, own := 0, durable(o)
-	for k := range g.Voters {
-		m := &g.Voters[k]
-		has := own
-		if m.ID != n.id {
-			has = n.tally.said(o.Term, m).match
-		}
-		if has >= o.Commit {
-			copies++
-		}
-	}
-	return copies >= c.quorums.Commit(len(g.Voters))
 }
 
 // entry is one of those that the observation hands over.

@@ -19,6 +19,9 @@ import (
 // and the property follows from Lemmas 8 and 9 of the proof (dissertation, appendix B.3).
 func (c *Checker) stateMachineSafety(s *step) *Violation {
 	i := s.o.Applied
+	if i <= s.was.applied {
+		return nil
+	}
 	if i > c.Committed() {
 		return s.violated(failure.AppliedUncommitted, facts{Index: i, Commit: c.Committed()})
 	}

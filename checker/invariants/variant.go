@@ -35,7 +35,7 @@ func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err erro
 	return err
 }
 
-// unwaived returns v, or nil if the variant waives its clause.
+// unwaived returns v, or nil if the variant waives its clause. It is for a check that cannot report v yet.
 func (c *Checker) unwaived(v *Violation) *Violation {
 	if v != nil && c.waives(v) {
 		return nil

@@ -98,8 +98,8 @@ func (w *likely) write(id raftdef.NodeID, i raftdef.Index) {
 	o.DurableIndex = min(o.DurableIndex, i-1)
 }
 
-// An observation that is taken to be usual is judged as it would be with all that there is to ask.
-func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
+// Skipping the invariants that a change does not concern gives the same result as checking them all.
+func TestSkippedInvariantsHold(t *testing.T) {
 	usual, found := 0, map[string]int{}
 	for seed := range uint64(3_000) {
 		w := &likely{Rand: rand.New(rand.NewPCG(seed, 0))}
@@ -107,7 +107,6 @@ func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
 		require.NoError(t, err)
 		thorough, err := New(3, nil)
 		require.NoError(t, err)
-		thorough.thorough = true
 		quick.told, thorough.told = seed%2 == 0, seed%2 == 0
 		for id := raftdef.NodeID(1); id <= 3; id++ {
 			w.o[id] = Observation{Node: id, Boot: 1, Changed: 1, Term: 1, DurableTerm: 1}
@@ -146,14 +145,14 @@ func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
 				p := Promise{Kind: EntryPromise, Node: id, To: 1, Term: w.o[id].Term, Index: w.o[id].DurableIndex}
 				require.Equal(t, thorough.Promised(at, p), quick.Promised(at, p))
 			}
-			if quick.nodes[id].usual(&w.o[id]) {
-				usual++
-			}
 			observe := quick.Observe
-			if quick.nodes[id].goesOn(&w.o[id]) {
+			if quick.nodes[id].stateChanges(&w.o[id]) == 0 {
+				usual++
 				observe = quick.ObserveProgress
 			}
-			require.Equal(t, thorough.Observe(at, &w.o[id]), observe(at, &w.o[id]), "seed %d, event %d", seed, event)
+			n, o := &thorough.nodes[id], &w.o[id]
+			want := thorough.observe(at, n, o, anyChange.when(n.stateChanges(o)|n.seen.progressChanges(o) != 0))
+			require.Equal(t, want, observe(at, &w.o[id]), "seed %d, event %d", seed, event)
 			require.Equal(t, thorough.nodes[id].seen, quick.nodes[id].seen)
 			require.Equal(t, thorough.nodes[id].log.last(), quick.nodes[id].log.last())
 		}
