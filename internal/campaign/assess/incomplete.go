@@ -1,6 +1,7 @@
 package assess
 
 import (
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
@@ -14,6 +15,9 @@ const DidNotWork = "the cluster did not work"
 
 // Incomplete returns the reason for the rows so far, or "".
 func (a *Assessment) Incomplete() string {
+	if why := a.Undecided(); why != "" {
+		return why
+	}
 	if a.NotWorking() != "" {
 		return DidNotWork
 	}
@@ -23,6 +27,16 @@ func (a *Assessment) Incomplete() string {
 	}
 	if untested != nil {
 		return "no test of " + phrase.And(untested)
+	}
+	return ""
+}
+
+// Undecided is [triage.Account.Undecided] for the rows so far.
+func (a *Assessment) Undecided() string {
+	for _, row := range a.Rows {
+		if why := row.Account.Undecided(); why != "" {
+			return why + " in " + row.Name
+		}
 	}
 	return ""
 }
@@ -60,5 +74,7 @@ func IncompleteRun(r *scenarios.Result) string {
 	if gap := r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster); gap != nil && gap.IsGap() {
 		return DidNotWork
 	}
-	return ""
+	var a triage.Account
+	a.Add(r)
+	return a.Undecided()
 }

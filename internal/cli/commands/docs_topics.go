@@ -66,7 +66,8 @@ func outcomes() reference.Table {
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
 			{"incomplete", "Nothing failed, but progress, reads, replication, durability, a lab part or most rules were not " +
-				"tested, or the cluster never worked or ended in an unexpected outage. Exit code 0, or 3 with --strict."},
+				"tested, a history is undecided, or the cluster never worked or ended in an unexpected outage. " +
+				"Exit code 0, or 3 with --strict."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},

@@ -231,6 +231,8 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
 		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: obligation.NotShown.String() + ": " + reason}
+		} else if why := r.Account.Undecided(); why != "" {
+			c.Skipped = &junitFault{Message: "incomplete: " + why}
 		} else if why := r.Account.NotWorking(); why != "" {
 			c.Skipped = &junitFault{Message: "incomplete: the cluster did not work: " + why}
 		} else if r.Case != nil && (r.Line().Incomplete() || r.Line().Outcome == assess.NotRun) {

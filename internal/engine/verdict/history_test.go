@@ -247,6 +247,34 @@ func TestUndecidedHistoryIsAGapUnlessAskedFor(t *testing.T) {
 	require.Equal(t, obligation.Inconclusive, outcome)
 }
 
+func TestOneUndecidedHistoryMakesTheResultIncomplete(t *testing.T) {
+	const text = "seeds: 1..5\nduration: 1s\n" +
+		"clients: {count: 6, rate: 100/s, keys: 1, mix: {get: 40%, put: 30%, delete: 30%}}\n"
+	runner := assess.NewRunner(assess.Request{Tests: []assess.Test{{File: scenariotest.Parse(t, text)}}})
+	require.NoError(t, runner.Run(t.Context()))
+	require.Empty(t, runner.Incomplete())
+
+	r := scenariotest.Play(t, text, scenarios.Options{HistoryBudget: 1, Trace: emptyAnswers})
+	r.Seed = 6
+	require.Equal(t, "the history of seed 6 is undecided", assess.IncompleteRun(&r))
+	runner.Rows[0].Account.Add(&r)
+	require.Equal(t, "the history of seed 6 is undecided in "+r.Scenario, runner.Incomplete())
+	require.Contains(t, strings.Join(runner.Rows[0].Account.Effects(nil), ""), "step budget")
+	require.Equal(t, obligation.Pass, runner.Decide().Outcome)
+	runner.Strict = true
+	require.Equal(t, obligation.Inconclusive, runner.Decide().Outcome)
+}
+
+func TestOperationWithoutEffectIsNotTested(t *testing.T) {
+	refuse := func(e *sim.Event) {
+		if e.Kind == sim.EventAnswer && e.Response.Status == kv.OK {
+			e.Response.Status = kv.Refused
+		}
+	}
+	_, notes := outcomeOf(t, "duration: 1s\nclients: {mix: {delete: 100%}}", 3, scenarios.Options{Trace: refuse})
+	require.Contains(t, notes, "no delete took effect")
+}
+
 func TestInterleavedFilesKeepTheirOwnEvidence(t *testing.T) {
 	const text = "name: x\nseeds: 1..20\nduration: 2s\ntimeline: [{at: 1s, timeout: %s}]\n" +
 		"expect: {leader: elected, within: {terms: 5}, of: timeout}"

@@ -73,6 +73,12 @@ func (w *KeyValue) Untried() []string {
 		untried = append(untried, "no operation was started")
 	case w.counts.Started > 0 && w.counts.Answered == 0:
 		untried = append(untried, fmt.Sprintf("none of %d operations was answered", w.counts.Started))
+	default:
+		for _, op := range trackedOps { // the check of the history reports a lack of reads
+			if s := &w.services[op]; op != kv.Get && s.asked > 0 && !s.served {
+				untried = append(untried, fmt.Sprintf("no %v took effect", op))
+			}
+		}
 	}
 	return untried
 }

@@ -15,6 +15,9 @@ const (
 	WorkingCluster = "a working cluster"
 )
 
+// Decision is the detail of [History] that a run misses if its search ends without a verdict.
+const Decision = ": a verdict"
+
 // Unanswered is the reason for a burst that got no reply.
 const Unanswered = "none of its requests was answered"
 
