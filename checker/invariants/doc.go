@@ -15,7 +15,7 @@
 //
 //  1. observation.go defines the input, and observe.go its path through the checker.
 //  2. node.go and shadow.go hold the checker's copy of each node.
-//  3. invariants.go lists the properties, with the changes (change.go) that concern them. Start with election_safety.go.
+//  3. invariants.go lists the properties, with the changes (change.go) that concern them.
 //  4. messages.go and reads.go collect the evidence for refinement.go.
 //
 // # Design
