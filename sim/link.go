@@ -26,7 +26,7 @@ type traffic struct {
 	// timedBy is the settings on which these times rest. [network.adapt] converts them to new settings.
 	timedBy *linkSettings
 
-	latency, loss, duplicate, reorder, tail stream
+	random [len(linkPurposes)]stream
 }
 
 // tailDelay is the extra delay of one packet. fault is nil if the tail is the link's own.
@@ -35,26 +35,38 @@ type tailDelay struct {
 	fault *fault.Fault
 }
 
-// linkSeeds seeds the random streams of new links.
-type linkSeeds struct{ latency, loss, duplicate, reorder, tail streamFamily }
+// A link has one random stream for each decision, so that one fault does not shift the draws of another.
+const (
+	forLatency = iota
+	forLoss
+	forDuplicate
+	forReorder
+	forTail
+)
 
-func newLinkSeeds(seed uint64) linkSeeds {
-	return linkSeeds{
-		family(seed, "latency"), family(seed, "loss"), family(seed, "duplicate"), family(seed, "reorder"),
-		family(seed, "tail"),
+var linkPurposes = [...]string{"latency", "loss", "duplicate", "reorder", "tail"}
+
+// linkSeeds seeds the random streams of new links.
+type linkSeeds [len(linkPurposes)]streamFamily
+
+func newLinkSeeds(seed uint64) (s linkSeeds) {
+	for i, purpose := range linkPurposes {
+		s[i] = family(seed, purpose)
 	}
+	return s
 }
 
-func (s *linkSeeds) link(o owner, settings *linkSettings) link {
-	return link{linkSettings: settings, traffic: traffic{
-		latency: s.latency.stream(o), loss: s.loss.stream(o), duplicate: s.duplicate.stream(o),
-		reorder: s.reorder.stream(o), tail: s.tail.stream(o), timedBy: settings,
-	}}
+func (s *linkSeeds) link(o owner, settings *linkSettings) (l link) {
+	l.linkSettings, l.timedBy = settings, settings
+	for i, f := range s {
+		l.random[i] = f.stream(o)
+	}
+	return l
 }
 
 func (l *link) redraw(seed uint64) {
-	for _, s := range [...]*stream{&l.latency, &l.loss, &l.duplicate, &l.reorder, &l.tail} {
-		s.redraw(seed)
+	for i := range l.random {
+		l.random[i].redraw(seed)
 	}
 }
 
@@ -78,13 +90,13 @@ func (l *link) drawTail() (longest tailDelay) {
 		tails = l.layers.Tails
 	}
 	for _, t := range tails {
-		if !l.tail.happens(threshold(t.PPM)) {
+		if !l.random[forTail].happens(threshold(t.PPM)) {
 			continue
 		}
 		if t.Fault != nil {
 			t.Fault.Effects++
 		}
-		delay := l.tail.within(Range{t.Min, t.Max}.normalized())
+		delay := l.random[forTail].within(Range{t.Min, t.Max}.normalized())
 		if delay > longest.delay {
 			longest = tailDelay{delay, t.Fault}
 		}

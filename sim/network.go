@@ -14,7 +14,7 @@ import (
 //	transmit:  loss? ─► bandwidth queue ─► latency and tail ─► reorder or FIFO ─► duplicate?
 //	arrive:    hold? ─► cut? ─► the receiver, which for a node is [node.admit]
 //
-// To add a link fault, give it a field in [Link], a random stream in [traffic] and a step in transmit.
+// To add a link fault, give it a field in [Link], a random stream in [linkPurposes] and a step in transmit.
 type network struct {
 	world *World
 	// packets lists every packet, and free is the first of those that await reuse.
@@ -48,7 +48,7 @@ func (net *network) send(p *packet, routable bool) {
 	default:
 		l := net.link(p)
 		if l.latencyOnly { // a fast path for transmit; BenchmarkIdle3 shows its gain
-			l.lastArrival = max(l.lastArrival, net.world.now+l.latency.sample(l.delay))
+			l.lastArrival = max(l.lastArrival, net.world.now+l.random[forLatency].sample(l.delay))
 			net.world.queue.push(l.lastArrival, p.arrival())
 			return
 		}
@@ -63,7 +63,7 @@ func (net *network) transmit(l *link, p *packet) {
 		return s == fault.Selection{} || p.size > int(s.Above) && net.named(p.message, s.Names)
 	}
 	chance := l.chances(selects)
-	if l.loss.happens(chance.loss) {
+	if l.random[forLoss].happens(chance.loss) {
 		w.counters.Lost++
 		l.hit(fault.Loss, selects)
 		net.drop(p, DropLost)
@@ -73,20 +73,20 @@ func (net *network) transmit(l *link, p *packet) {
 		l.layers.Pass(selects)
 	}
 	departure := l.enqueue(w.now, p.size)
-	at, tail := departure+l.latency.sample(l.delay), l.drawTail()
-	if l.reorder.happens(chance.reorder) {
+	at, tail := departure+l.random[forLatency].sample(l.delay), l.drawTail()
+	if l.random[forReorder].happens(chance.reorder) {
 		w.counters.Reordered++
 		l.hit(fault.Reorder, selects)
-		at += tail.delay + l.reorder.within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
+		at += tail.delay + l.random[forReorder].within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
 	} else {
 		at = l.inOrder(at, tail)
 	}
 	w.queue.push(at, p.arrival())
-	if l.duplicate.happens(chance.duplicate) {
+	if l.random[forDuplicate].happens(chance.duplicate) {
 		w.counters.Duplicated++
 		l.hit(fault.Duplicate, selects)
 		// Its latency is drawn from its own stream, so that a copy shifts no other message.
-		w.queue.push(max(departure+l.duplicate.within(l.delay), at), p.arrival())
+		w.queue.push(max(departure+l.random[forDuplicate].within(l.delay), at), p.arrival())
 		p.copies++
 	}
 }
