@@ -8,15 +8,12 @@ import (
 
 // begin makes what is about to happen the event under way.
 func (w *World) begin(at time.Duration, what uint64, cause EventID) {
-	w.event++
-	w.cause = w.event
-	w.now = at
+	w.advance(at)
 	w.print.event(at, what, cause)
 }
 
-// beginVain makes an event of what comes up in vain: a message, say, for a node that is down.
-// What it was is mixed in by [network.drop].
-func (w *World) beginVain(at time.Duration) {
+// advance starts the next event, but leaves the fingerprint to [World.begin] or [network.drop].
+func (w *World) advance(at time.Duration) {
 	w.event++
 	w.cause = w.event
 	w.now = at

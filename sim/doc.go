@@ -12,7 +12,7 @@
 //		env.SetTimer(0, env.Now())
 //		return &peer{env: env}, nil
 //	})
-//	w.At(time.Second, func() { w.Crash(1) })
+//	w.At(time.Second, func() { w.Crash(1) }) // it stays down until w.Restart(1)
 //	w.RunUntil(time.Minute) // then check w.Failure()
 //
 // Inject faults between events or from a [World.At] callback: [World.Crash], [World.Restart], [World.Pause],
@@ -64,5 +64,5 @@
 //  1. world.go and dispatch.go: the event loop. process.go and host.go: nodes and clients.
 //  2. lifecycle.go: a node's states, and which inputs it drops, holds or handles. outage.go: crashes and pauses.
 //  3. network.go: the path of a packet. link.go, cuts.go and hold.go: its steps. linkchange.go: new settings.
-//  4. disk.go, crash.go and clock.go: a node's other resources.
+//  4. disk.go, crash.go and clock.go: a node's other resources. record.go: the attribution of effects to faults.
 package sim

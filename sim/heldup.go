@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/raft/raftdef"
@@ -18,9 +17,9 @@ func (w *World) HeldUp(ids []raftdef.NodeID) time.Duration {
 			continue
 		}
 		until = max(until, n.heldUp, n.behind, n.disk.last)
-		for k := range w.nodes {
-			if from := w.nodes[k].id; from != id && slices.Contains(ids, from) {
-				until = max(until, w.net.nodeLinks[from][id].lastArrival)
+		for _, from := range ids {
+			if l := w.net.existingLink(from, id); l != nil {
+				until = max(until, l.lastArrival)
 			}
 		}
 	}

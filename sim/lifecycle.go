@@ -10,7 +10,7 @@ import (
 
 // lifeCycle is the state of a node's process. Only the functions in this file change it.
 //
-//	     scheduleBoot            boot           Boot returns           suspend
+//	     scheduleBoot            boot           Boot returns        setSuspension
 //	down ───────────► scheduled ─────► booting ─────────────► running ◄───────► suspended
 //	 ▲                    │               │                      │                  │
 //	 └────────────────────┴───────────────┴────── takeDown ──────┴──────────────────┘
@@ -65,14 +65,14 @@ func (n *node) admitSlow(e queued, epoch uint32) bool {
 	switch {
 	case !n.up() || epoch != n.epoch:
 		if e.inFlight() || e.kind() == queuedArrived { // only the drop of a packet is an event
-			n.world.beginVain(e.at)
+			n.world.advance(e.at)
 		}
 		n.world.discard(e)
 	case n.suspendedBy == blocked && e.kind() == queuedSync:
 		return true
 	case e.kind() == queuedMessage: // it has left the network, so later cuts and holds do not apply
 		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
-	default:
+	default: // a request stays subject to cuts
 		n.held = append(n.held, e)
 	}
 	return false
@@ -117,17 +117,14 @@ func (w *World) boot(e queued) {
 	}
 	w.begin(w.now, word(EventBoot, uint16(n.id), 0, n.boots), n.bootCause)
 	if w.hooks.Trace != nil {
-		e := w.trace(EventBoot, n.bootCause)
-		e.Node = n.id
+		w.trace(EventBoot, n.bootCause).Node = n.id
 		w.show()
 	}
 	w.running = n.id
 	p, err := n.start(n.id, n)
 	w.running = raftdef.None
 	halted := err == nil && n.haltErr != nil
-	if halted {
-		err = n.haltErr
-	}
+	err = cmp.Or(err, n.haltErr)
 	switch {
 	case err != nil && w.gaveUp(n, err, n.disk.rotten()):
 	case halted:
@@ -159,8 +156,8 @@ func (l *lifeCycle) run() {
 	}
 }
 
-// suspend replaces the reasons why the node's inputs have to wait. After removing one, call [World.requeueHeld].
-func (n *node) suspend(reasons suspension) {
+// setSuspension replaces the reasons why inputs have to wait. After removing one, call [World.requeueHeld].
+func (n *node) setSuspension(reasons suspension) {
 	n.suspendedBy = reasons
 	if n.up() {
 		n.run()
@@ -177,9 +174,9 @@ func (n *node) suspend(reasons suspension) {
 func (n *node) Block(block bool) {
 	n.busyEnd = 0
 	if block && !n.is(blocked) {
-		n.suspend(n.suspendedBy | blocked)
+		n.setSuspension(n.suspendedBy | blocked)
 	} else if !block && n.is(blocked) {
-		n.suspend(n.suspendedBy &^ blocked)
+		n.setSuspension(n.suspendedBy &^ blocked)
 		n.world.requeueHeld(n)
 	}
 }

@@ -82,7 +82,7 @@ func (l *link) enqueue(now time.Duration, size int) time.Duration {
 // drawTail returns the extra delay of the next packet, which is 0 unless it falls into one of the link's tails.
 func (l *link) drawTail() (longest tailDelay) {
 	own := &l.spec.Tail
-	if own.Chance == 0 { // it is the highest chance of the layers too
+	if own.Chance == 0 { // then no layer has a tail either
 		return tailDelay{}
 	}
 	tails := []fault.Tail{{PPM: own.Chance, Min: own.Delay.Min, Max: own.Delay.Max}}

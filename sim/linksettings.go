@@ -13,7 +13,7 @@ type linkSettings struct {
 	// latencyOnly is set if nothing else applies to a packet, and selective if some have chances of their own.
 	latencyOnly, selective bool
 	usual, some            chances
-	// layers is nil unless [World.LayerLink] has set it.
+	// layers lists the overlapping faults that add up to spec. It is nil unless [World.LayerLink] has set it.
 	layers *fault.Layers
 }
 

@@ -12,7 +12,7 @@ import (
 //
 //	send:      no link? ─► cut? ─► transmit ─► event queue
 //	transmit:  loss? ─► bandwidth queue ─► latency and tail ─► reorder or FIFO ─► duplicate?
-//	arrive:    hold? ─► cut? ─► the receiver, which for a node is [node.admit]
+//	arrive:    hold? ─► cut? ─► the receiver; a message goes to [World.deliver], which asks [node.admit]
 //
 // To add a link fault, give it a field in [Link], a random stream in [linkPurposes] and a step in transmit.
 type network struct {
@@ -99,7 +99,7 @@ func (net *network) arrive(e queued) bool {
 	}
 	if net.cutOff(p) {
 		if p.kind != queuedOutside { // its drop is no event
-			net.world.beginVain(e.at)
+			net.world.advance(e.at)
 		}
 		net.drop(p, DropCut)
 		return false

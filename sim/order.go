@@ -24,8 +24,7 @@ type order struct {
 // FireTimer forces a node's timer to fire at the current time, whether or not it is set. It returns false if the node
 // is down or the timer ID is invalid.
 func (w *World) FireTimer(id raftdef.NodeID, t TimerID) bool {
-	n := w.node(id)
-	if n == nil || !n.up() || t >= nodeenv.Timers {
+	if !w.Up(id) || t >= nodeenv.Timers {
 		return w.reject("timeout", id)
 	}
 	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})

@@ -75,8 +75,8 @@ func (w *World) Wipe(id raftdef.NodeID) bool {
 	return true
 }
 
-// Pause suspends a node, like a long VM pause. Its messages and timers are queued. It returns false if the node is down
-// or already paused.
+// Pause suspends a node, like a long VM pause. Its messages and timers are queued. A crash drops them and ends the pause.
+// It returns false if the node is down or already paused.
 func (w *World) Pause(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
@@ -97,7 +97,7 @@ func (w *World) Pause(id raftdef.NodeID) bool {
 func (w *World) pause(n *node) {
 	w.mark(Event{Kind: EventPause, Node: n.id})
 	w.counters.Pauses++
-	n.suspend(n.suspendedBy | paused)
+	n.setSuspension(n.suspendedBy | paused)
 }
 
 // Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
@@ -109,7 +109,7 @@ func (w *World) Resume(id raftdef.NodeID) bool {
 	}
 	w.faults.Resumed(id)
 	w.mark(Event{Kind: EventResume, Node: id})
-	n.suspend(n.suspendedBy &^ paused)
+	n.setSuspension(n.suspendedBy &^ paused)
 	if p, ok := n.process.(interface{ ResumedAt(time.Duration) }); ok {
 		p.ResumedAt(w.now)
 	}

@@ -15,8 +15,8 @@ type queued struct {
 	what queuedWhat
 }
 
-// queuedWhat packs a kind, a node's or a client's id (16 bits), and a place in the
-// slab of its kind or a timer (32 bits).
+// queuedWhat packs a kind, a node's or a client's id (16 bits), and a timer's ID or an index into the packets or
+// the slab of its kind (32 bits).
 type queuedWhat uint64
 
 func (k queuedKind) of(id uint16, ref uint32) queuedWhat {
