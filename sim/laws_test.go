@@ -209,3 +209,18 @@ func TestRepeatedSettingsChangeNothing(t *testing.T) {
 		require.True(t, slices.Equal(run(seed, 0), run(seed, 20)), "seed %d", seed)
 	}
 }
+
+func TestBandwidthChangeKeepsEachPacketsLatency(t *testing.T) {
+	for seed := range uint64(lawSeeds) {
+		plain, f, r := newFlow(t, seed), newFlow(t, seed), rand.New(rand.NewPCG(seed, 0))
+		links := windows(r, sim.Link{}, f.rate(50), f.rate(300), f.rate(800))
+		plain.run(links)
+		for tick, l := range windows(r, steady(ms), func(l *sim.Link) { *l = steady(time.Second) }) {
+			links[tick].Latency = l.Latency
+		}
+		f.run(links)
+		for i, n := range f.numbers {
+			require.Equal(t, plain.times[n]+links[n].Latency.Max, f.times[i], "seed %d, packet %d", seed, n)
+		}
+	}
+}

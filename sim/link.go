@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/internal/fault"
@@ -19,14 +20,29 @@ type link struct {
 
 // traffic is the state that earlier packets have left on a link. A change of settings keeps it.
 type traffic struct {
-	// queueEnd is when the bandwidth queue is empty, and lastArrival when the last packet in FIFO order arrives.
-	queueEnd, lastArrival time.Duration
-	// lastTail is the part of lastArrival that is due to a tail.
-	lastTail tailDelay
-	// timedBy is the settings on which these times rest. [network.adapt] converts them to new settings.
-	timedBy *linkSettings
-
+	// queueEnd is when the bandwidth queue is empty at the given rate. [network.adapt] converts it to a new one.
+	queueEnd time.Duration
+	rate     uint64
+	// backlog lists the packets in that queue, oldest first. It may begin with some that have left since.
+	backlog []transit
+	fifo
 	random [len(linkPurposes)]stream
+}
+
+// fifo holds the time at which the last packet in FIFO order arrives, and the part of it that is due to a tail.
+type fifo struct {
+	lastArrival time.Duration
+	lastTail    tailDelay
+}
+
+// transit records how a packet's arrival was computed, so that a change of bandwidth can compute it again.
+type transit struct {
+	packet                      *packet
+	settings                    *linkSettings
+	behind                      fifo
+	departure, latency, arrival time.Duration
+	tail                        tailDelay
+	reordered                   bool
 }
 
 // tailDelay is the extra delay of one packet. fault is nil if the tail is the link's own.
@@ -57,7 +73,7 @@ func newLinkSeeds(seed uint64) (s linkSeeds) {
 }
 
 func (s *linkSeeds) link(o owner, settings *linkSettings) (l link) {
-	l.linkSettings, l.timedBy = settings, settings
+	l.linkSettings, l.rate = settings, settings.spec.Bandwidth
 	for i, f := range s {
 		l.random[i] = f.stream(o)
 	}
@@ -77,6 +93,14 @@ func (l *link) enqueue(now time.Duration, size int) time.Duration {
 	}
 	l.queueEnd = max(l.queueEnd, now) + time.Duration(uint64(size)*uint64(time.Second)/l.spec.Bandwidth)
 	return l.queueEnd
+}
+
+// waiting returns the part of the backlog that has yet to leave.
+func (l *link) waiting(now time.Duration) []transit {
+	if i := slices.IndexFunc(l.backlog, func(t transit) bool { return t.departure > now }); i >= 0 {
+		return l.backlog[i:]
+	}
+	return l.backlog[:0]
 }
 
 // drawTail returns the extra delay of the next packet, which is 0 unless it falls into one of the link's tails.
@@ -104,10 +128,14 @@ func (l *link) drawTail() (longest tailDelay) {
 	return longest
 }
 
-// inOrder adds a tail to an arrival, and postpones it until the link's earlier packets have arrived.
-func (l *link) inOrder(at time.Duration, tail tailDelay) time.Duration {
-	if at+tail.delay > l.lastArrival {
-		l.lastArrival, l.lastTail = at+tail.delay, tail
+// schedule sets a packet's arrival. Unless the packet is reordered, it waits until the earlier ones have arrived.
+func (f *fifo) schedule(t *transit) {
+	t.behind, t.arrival = *f, t.departure+t.latency+t.tail.delay
+	switch {
+	case t.reordered:
+	case t.arrival > f.lastArrival:
+		*f = fifo{t.arrival, t.tail}
+	default:
+		t.arrival = f.lastArrival
 	}
-	return l.lastArrival
 }

@@ -58,67 +58,58 @@ func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
 // fault, even if no packet is sent while the fault lasts.
 func (net *network) adapt(l *link) {
 	w := net.world
-	retimed := l.queueEnd > w.now && l.spec.Bandwidth != l.timedBy.spec.Bandwidth
+	retimed := l.queueEnd > w.now && l.spec.Bandwidth != l.rate
 	if retimed {
-		if len(net.rateChanges) == 0 {
-			w.queue.pushAgain(w.now, queuedRetime.of(0, 0))
-		}
-		c := rateChange{from: l.timedBy, to: l.linkSettings, at: w.now, queueEnd: l.queueEnd, seq: w.queue.seq}
-		net.rateChanges[l] = append(net.rateChanges[l], c)
-		l.lastArrival, l.queueEnd = c.arrival(l.lastArrival), c.departure(l.queueEnd)
+		net.changeRate(l)
 	}
-	l.timedBy = l.linkSettings
-	forgot := l.forgetEndedDelay(w.now)
+	l.rate = l.spec.Bandwidth
+	if f := l.lastTail.fault; f != nil && f.Bounded && !f.Open() {
+		l.lastTail = tailDelay{}
+	}
+	forgot := l.forgetEndedDelay(l.linkSettings, w.now)
 	if f, _ := w.faults.Acting(); f != nil && (retimed || forgot) {
 		f.Effects++
 	}
 }
 
-// rateChange is a change of bandwidth while packets are queued. It applies to the arrivals with a seq up to its own.
-type rateChange struct {
-	from, to     *linkSettings
-	at, queueEnd time.Duration
-	seq          uint64
-}
-
-// departure converts a departure to the new bandwidth, by scaling the time that is yet to be spent in the queue.
-func (c *rateChange) departure(t time.Duration) time.Duration {
-	wait := max(min(t, c.queueEnd)-c.at, 0)
-	if c.to.spec.Bandwidth == 0 {
-		return t - wait
+// changeRate schedules the waiting packets again, scaling the time that each has yet to spend in the queue.
+func (net *network) changeRate(l *link) {
+	now := net.world.now
+	if len(net.shifts) == 0 {
+		net.world.queue.pushAgain(now, queuedRetime.of(0, 0))
 	}
-	return t - wait + scaled(wait, c.from.spec.Bandwidth, c.to.spec.Bandwidth, true)
+	waiting := l.waiting(now)
+	l.fifo, l.queueEnd = waiting[0].behind, now
+	for i := range waiting {
+		t, former := &waiting[i], waiting[i].arrival
+		l.forgetEndedDelay(t.settings, now)
+		if l.spec.Bandwidth != 0 {
+			l.queueEnd = now + scaled(t.departure-now, l.rate, l.spec.Bandwidth, true)
+		}
+		t.departure = l.queueEnd
+		l.schedule(t)
+		net.shifts[t.packet] += t.arrival - former
+	}
 }
 
-// arrival converts an arrival. It assumes the highest latency for every packet, so that they keep their order.
-func (c *rateChange) arrival(t time.Duration) time.Duration {
-	return c.departure(t-c.from.delay.Max) + c.from.delay.Max
-}
-
-// retime applies the rate changes before time advances. One pass over the event queue serves any number of links.
+// retime applies the shifts before time advances. One pass over the event queue serves any number of links.
 func (net *network) retime() {
 	net.world.queue.reschedule(func(e queued) time.Duration {
 		if !e.inFlight() {
 			return e.at
 		}
-		for _, c := range net.rateChanges[net.link(net.packets[e.ref()])] {
-			if e.seq <= c.seq {
-				e.at = c.arrival(e.at)
-			}
-		}
-		return e.at
+		return e.at + net.shifts[net.packets[e.ref()]]
 	})
-	clear(net.rateChanges)
+	clear(net.shifts)
 }
 
 // forgetEndedDelay lets new packets overtake those that a former latency or tail has delayed, and reports whether there
 // are any. Otherwise, one delayed packet would block the link long after its fault has ended.
-func (l *link) forgetEndedDelay(now time.Duration) bool {
-	f, tail := l.lastTail.fault, &l.spec.Tail
-	if f != nil && f.Bounded && !f.Open() || tail.Chance == 0 || l.lastTail.delay > tail.Delay.normalized().Max {
+func (l *link) forgetEndedDelay(s *linkSettings, now time.Duration) bool {
+	if tail := &s.spec.Tail; tail.Chance == 0 || l.lastTail.delay > tail.Delay.normalized().Max {
 		l.lastTail = tailDelay{}
 	}
-	if l.lastArrival <= max(now, l.queueEnd)+l.delay.Max+l.lastTail.delay {
+	if l.lastArrival <= max(now, l.queueEnd)+s.delay.Max+l.lastTail.delay {
 		return false
 	}
 	l.lastArrival = l.queueEnd

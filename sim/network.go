@@ -30,8 +30,8 @@ type network struct {
 	// latest caches the result of [network.settings], since callers mostly set many links alike.
 	latest *linkSettings
 	seeds  linkSeeds
-	// rateChanges holds the changes that await [network.retime].
-	rateChanges map[*link][]rateChange
+	// shifts holds the changes of arrival times that await [network.retime].
+	shifts map[*packet]time.Duration
 	// cuts lists the cuts, partitions and holds in force by ID, and clientCuts those that apply to clients.
 	cuts, clientCuts []*cut
 	// matched has an element for each [CutID] issued; see [World.Matched].
@@ -72,21 +72,24 @@ func (net *network) transmit(l *link, p *packet) {
 	if l.layers != nil {
 		l.layers.Pass(selects)
 	}
-	departure := l.enqueue(w.now, p.size)
-	at, tail := departure+l.random[forLatency].sample(l.delay), l.drawTail()
-	if l.random[forReorder].happens(chance.reorder) {
+	t := transit{packet: p, settings: l.linkSettings, departure: l.enqueue(w.now, p.size)}
+	t.latency, t.tail = l.random[forLatency].sample(l.delay), l.drawTail()
+	t.reordered = l.random[forReorder].happens(chance.reorder)
+	if t.reordered {
 		w.counters.Reordered++
 		l.hit(fault.Reorder, selects)
-		at += tail.delay + l.random[forReorder].within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
-	} else {
-		at = l.inOrder(at, tail)
+		t.latency += l.random[forReorder].within(Range{Max: max(4*l.delay.Max, time.Millisecond)})
 	}
-	w.queue.push(at, p.arrival())
+	l.schedule(&t)
+	if t.departure > w.now {
+		l.backlog = append(l.waiting(w.now), t)
+	}
+	w.queue.push(t.arrival, p.arrival())
 	if l.random[forDuplicate].happens(chance.duplicate) {
 		w.counters.Duplicated++
 		l.hit(fault.Duplicate, selects)
 		// Its latency is drawn from its own stream, so that a copy shifts no other message.
-		w.queue.push(max(departure+l.random[forDuplicate].within(l.delay), at), p.arrival())
+		w.queue.push(max(t.departure+l.random[forDuplicate].within(l.delay), t.arrival), p.arrival())
 		p.copies++
 	}
 }

@@ -71,7 +71,7 @@ func New(c Config) *World {
 	}
 	w.queue.seq = firstSeq
 	w.net = network{world: w, seeds: newLinkSeeds(c.Seed)}
-	w.net.outsiders, w.net.rateChanges = map[ClientID]*host{}, map[*link][]rateChange{}
+	w.net.outsiders, w.net.shifts = map[ClientID]*host{}, map[*packet]time.Duration{}
 	w.net.clientSettings = w.net.settings(c.ClientLink)
 	if c.Name == nil {
 		w.config.Name = Message.Name
