@@ -80,12 +80,6 @@ func (s *linkSeeds) link(o owner, settings *linkSettings) (l link) {
 	return l
 }
 
-func (l *link) redraw(seed uint64) {
-	for i := range l.random {
-		l.random[i].redraw(seed)
-	}
-}
-
 // enqueue adds a packet to the bandwidth queue, and returns the time at which its last byte leaves.
 func (l *link) enqueue(now time.Duration, size int) time.Duration {
 	if l.spec.Bandwidth == 0 {

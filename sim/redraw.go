@@ -17,7 +17,9 @@ func (w *World) Redraw(number uint64) {
 	}
 	for _, l := range append(slices.Concat(w.net.nodeLinks[:]...), w.net.clientLinks...) {
 		if l != nil {
-			l.redraw(w.config.Seed)
+			for i := range l.random {
+				l.random[i].redraw(w.config.Seed)
+			}
 		}
 	}
 }
