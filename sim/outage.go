@@ -75,8 +75,8 @@ func (w *World) Wipe(id raftdef.NodeID) bool {
 	return true
 }
 
-// Pause suspends a node, like a long VM pause. Its messages and timers are queued. A crash drops them and ends the pause.
-// It returns false if the node is down or already paused.
+// Pause suspends a node, like a long VM pause. Its messages and timers are queued. A crash drops them and ends the
+// pause. It returns false if the node is down or already paused.
 func (w *World) Pause(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
