@@ -80,7 +80,7 @@ func TestEveryKeyIsGenerated(t *testing.T) {
 	for _, s := range generatedScenarios(t) {
 		add(script.Format(s))
 	}
-	for seed := range uint64(40) {
+	for seed := range uint64(200) { // enough for every choice, even after a new item has shifted the draws
 		g := generator{rand.New(rand.NewPCG(seed+1, 0))}
 		text, verb := g.scenario()
 		add([]byte(text + "expect: [{" + strings.Join(g.expectations(verb, seed%4 == 0), "}, {") + "}]"))
