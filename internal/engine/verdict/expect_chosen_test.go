@@ -6,9 +6,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 func TestChosenNodesOperationsAndMoments(t *testing.T) {
@@ -131,5 +134,13 @@ func TestChosenNodesExpectNoOutage(t *testing.T) {
 			outage := r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster)
 			assert.Equal(t, unexpected, outage != nil && outage.IsGap(), "%s on %s", expect, on)
 		}
+	}
+}
+
+func TestLogLinesDoNotShowTheTermsOfChosenNodes(t *testing.T) {
+	under := &subject.Subject{Name: "logged", Declared: &capability.Set{Have: capability.Roles | capability.Terms}}
+	for on, want := range map[string]scenarios.Verdict{"all": scenarios.Pass, "n2": scenarios.Inconclusive} {
+		r := scenariotest.Play(t, "duration: 2s\nexpect: {terms: '< 9', on: "+on+"}", scenarios.Options{Subject: under})
+		assert.Equal(t, want, r.Verdict, r.Line())
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
@@ -42,6 +43,12 @@ func (x *expectations) requireChosen(property string, on *script.Selector, p scr
 			}
 		}
 	})
+}
+
+// showsEveryTerm reports whether a follower's term is known, from its state or its messages. A server's log lines take
+// precedence over its messages, and may show only the terms that it leads.
+func showsEveryTerm(c capability.Set) bool {
+	return c.Has(capability.Indexes) || !c.Has(capability.Roles)
 }
 
 // baseline has the value of a metric at the start of a window, by node. [raftdef.None] stands for the cluster.
