@@ -90,6 +90,31 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	}
 }
 
+func TestGoTestNamesEntriesWithoutEffect(t *testing.T) {
+	const (
+		head   = "name: mine\nduration: 3s\nseeds: 1..2\n"
+		missed = "\nexpect: {by: 2s, elections: 9}"
+		// All nodes lose committed entries, which ends the run.
+		unsafe = "{during: 1s..1550ms, disk: {end: as-begun}}, "
+		late   = `{when: {commits: ">= 5000"}, crash: n1}, {at: 0s, await: {name: a, event: compact}}, ` +
+			"{during: 0s..3s, cut: {messages: InstallSnapshot}}"
+	)
+	run := func(timeline, rest string) string {
+		out, passed := goTest(t, map[string]string{"mine.yaml": head + "timeline: [" + timeline + "]" + rest})
+		require.False(t, passed, out)
+		return out
+	}
+	const restart = "not tested in 2 of 2 runs that did not pass: line 4: restart: its nodes were not down"
+	require.Contains(t, run("{at: 1s, restart: n2}", missed), restart)
+
+	out := run(late, missed)
+	require.Equal(t, 3, strings.Count(out, "the run ended while it could still take effect"), out)
+
+	out = run("{at: 1ms, restart: n2}, "+unsafe+late, "\nclients: {count: 1}")
+	require.Contains(t, out, restart)
+	require.Equal(t, 1, strings.Count(out, "not tested"), out)
+}
+
 func TestGoTestFailsADeadCluster(t *testing.T) {
 	const (
 		head = "name: mine\nduration: 4s\nseeds: 1..2\nclients: {count: 1}\n"

@@ -73,7 +73,7 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 	a.addEndings(plan, passed)
 	a.Tally.Add(plan, r.Seed, passed)
 	if !passed && !a.Generated && !a.BuiltIn {
-		a.addIdle(plan, r.Seed)
+		a.addIdle(r, plan)
 	}
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {

@@ -8,15 +8,19 @@ import (
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
 )
 
 // This file describes the entries of a user's timeline that had no effect in the runs that did not pass. Such an entry
 // may be why an expectation was missed.
 
-func (a *Account) addIdle(plan obligation.Plan, seed uint64) {
+func (a *Account) addIdle(r *scenarios.Result, plan obligation.Plan) {
 	// The failure itself accounts for these reasons.
 	symptoms := []string{timeline.NotComeTo, timeline.Unacknowledged, noeffect.Unanswered}
 	idle := slices.DeleteFunc(slices.Clone(plan), func(o obligation.Obligation) bool {
+		if o.Remedy == timeline.CutShort && r.Fields.Expected == "" {
+			return true // being late can explain only a missed expectation
+		}
 		return o.Kind != obligation.Effect || o.Line == 0 || !o.IsGap() || slices.Contains(symptoms, o.Reason)
 	})
 	for i := range idle {
@@ -25,7 +29,7 @@ func (a *Account) addIdle(plan obligation.Plan, seed uint64) {
 		}
 	}
 	if len(idle) > 0 {
-		a.Idle.Add(idle, seed, true)
+		a.Idle.Add(idle, r.Seed, true)
 	}
 }
 

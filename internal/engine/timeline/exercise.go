@@ -24,6 +24,9 @@ const Unpromoted = "a node joined as a learner, but was not promoted"
 // Unacknowledged is the reason given for a partition that left a quorum, and saw no write.
 const Unacknowledged = "no write was acknowledged during the partition"
 
+// CutShort replaces the remedy of an entry that had no effect in a run that has ended early.
+const CutShort = "the run ended while it could still take effect"
+
 // Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
 // during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
@@ -57,7 +60,11 @@ func (p *Play) Account(quiet func(*script.Entry) bool, each func(entry int, took
 
 // RemedyFor returns the usual remedy for a reason of [Play.Account], or "".
 func (p *Play) RemedyFor(entry int, reason string) string {
-	switch e := &p.timeline.entries[entry]; reason {
+	e := &p.timeline.entries[entry]
+	if !p.timeline.closed && e.mayYetAct(reason) {
+		return CutShort
+	}
+	switch reason {
 	case e.beyond, e.ignored:
 		return "remove it, or give the subject that ability"
 	case noElection:
@@ -77,7 +84,19 @@ func (p *Play) RemedyFor(entry int, reason string) string {
 	return ""
 }
 
+// mayYetAct reports whether a reason of [Play.Account] might have gone away in a longer run.
+func (e *entry) mayYetAct(reason string) bool {
+	switch reason {
+	case e.beyond, e.ignored, NotComeTo:
+		return false
+	case Unchanged, Unpromoted, noElection, unobserved:
+		return true
+	}
+	return e.phase == pending || e.fault.Open() || len(e.unbooted) > 0
+}
+
 const (
+	unobserved  = "the event was not observed"
 	inOrder     = "no sync overtook another"
 	noElection  = "no election followed"
 	noMatch     = "no node matched the selector"
@@ -158,7 +177,7 @@ func (e *entry) lack(quiet bool) string {
 	case e.fault.Effects == 0 && !e.fault.Refused && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
 		return Unchanged
 	case e.fault.Effects == 0 && isAwait(*e.Entry):
-		return "the event was not observed"
+		return unobserved
 	case e.fault.Effects == 0:
 		return cmp.Or(e.fault.Futile, "it had no effect")
 	case quiet:
