@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
@@ -39,7 +38,7 @@ func (s *shrinker) certify() (*Minimum, error) {
 		s.causes = nil
 	}
 	if !s.spent() {
-		m.Neighbour, m.dropsEntry = s.neighbour(seeds)
+		m.Neighbour = s.neighbour(seeds)
 	}
 	m.Runs, m.Result = s.runs, s.result
 	verdict.Relocate(&m.Result, func(string, int) (string, int) { return "", 0 }) // the candidate is in no file
@@ -110,46 +109,17 @@ func ranges(seeds []uint64) script.Seeds {
 	return all
 }
 
-// neighbour describes the least change of a time that makes the run pass, or else an entry without which it does.
-func (s *shrinker) neighbour(seeds []uint64) (sentence string, dropsEntry bool) {
+// neighbour names an entry without which the run passes.
+func (s *shrinker) neighbour(seeds []uint64) string {
 	entries := s.now.Scenario.Timeline
-	shifts := []time.Duration{
-		time.Millisecond, 2 * time.Millisecond, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond,
-		50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond,
-	}
-	if s.brief {
-		shifts = nil
-	}
-	for _, by := range shifts {
-		for i := len(entries) - 1; i >= 0; i-- {
-			for _, change := range []func(*script.Trigger){
-				func(t *script.Trigger) { t.From += by },
-				func(t *script.Trigger) { t.From -= by },
-				func(t *script.Trigger) { t.To += by },
-				func(t *script.Trigger) { t.To -= by },
-			} {
-				c := s.changed()
-				e := &c.Timeline[i]
-				if change(&e.Trigger); e.Trigger.From < 0 || e.Trigger.Kind != script.During && e.Trigger.To != 0 || e.Trigger.Kind == script.When {
-					continue
-				}
-				now := *e
-				sortTimeline(c.Timeline)
-				if s.allPass(c, seeds) {
-					was := script.FormatEntry(&entries[i])
-					return fmt.Sprintf("It passes with %q instead of %q.", script.FormatEntry(&now), was), false
-				}
-			}
-		}
-	}
 	for i := len(entries) - 1; i >= 0; i-- {
 		c := s.changed()
 		c.Timeline = slices.Delete(c.Timeline, i, i+1)
 		if s.allPass(c, seeds) {
-			return fmt.Sprintf("It passes without %q.", script.FormatEntry(&entries[i])), true
+			return fmt.Sprintf("It passes without %q.", script.FormatEntry(&entries[i]))
 		}
 	}
-	return "", false
+	return ""
 }
 
 // allPass says whether a changed scenario shows nothing wrong, with each of the seeds.
@@ -224,7 +194,7 @@ func (m *Minimum) head() string {
 	case m.Sound:
 		sentences = append(sentences, sound+".")
 	}
-	if m.Neighbour != "" && (!m.Minimal || !m.dropsEntry) {
+	if m.Neighbour != "" && !m.Minimal {
 		sentences = append(sentences, m.Neighbour)
 	}
 	var b strings.Builder
