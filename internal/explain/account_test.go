@@ -1,6 +1,7 @@
 package explain_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -33,6 +34,9 @@ func TestOutageIsExplainedFromWithin(t *testing.T) {
 			`until 4s.*state at 2\.\d+s.*n1 is a leader.*cannot receive from n2 and n3`, "because"},
 		{"during: 1s..4s, pause: all", downtime, `majority after 1s, until 4s.*state at 2\.\d+s.*is paused`, "is a leader"},
 		{"during: 1s..4s, disk: {sync: 3s}", downtime, "because commits were waiting for disk syncs", "catch up"},
+		{"during: 1s..4s, disk: {sync: 2s}", downtime, `completes a sync[^\n]*under way since 1\.`, "acknowledged for"},
+		{"during: 1s..4s, network: {bandwidth: 200B/s}", downtime, `receives [^\n]*under way since`, "acknowledged for"},
+		{"during: 1s..4s, disk: {sync: 3s}}, {during: 2s..2900ms, pause: all", downtime, "is paused", "because"},
 		{"at: 1s, crash: n1", downtime, "client 1 .* until its timeout", "elected only"},
 		{"at: 1s, crash: n1", `failover: "< 50ms"`, "n1 crashes.*becomes leader.*state at", "could run|wider"},
 		{"at: 1s, crash: n1}, {during: 1s..4s, cut: {from: all, to: all, messages: [RequestVote]}", downtime,
@@ -49,4 +53,19 @@ func TestActionsDisplaceNoEvidence(t *testing.T) {
 	x := accountOf(t, "duration: 2s\nexpect: {failover: '< 50ms'}\ntimeline:\n- {at: 1s, crash: leader}\n"+
 		"- {repeat: 9, every: 10ms, timeline: [{at: 500ms, apply: 1ms}]}", scenarios.Options{})
 	require.Regexp(t, `(?s)(applying.*){9} crashes.*becomes candidate`, x.Text())
+}
+
+func TestResignationWithinAnOutageIsNotItsCause(t *testing.T) {
+	for end := 3000; end < 4000; end += 100 { // moves the midpoint through a whole term
+		x := accountOf(t, fmt.Sprintf("duration: 5s\ncluster: {check_quorum: true}\nclients: {count: 1}\n"+
+			"timeline: [{during: 1s..%dms, cut: {from: all, to: all, messages: [AppendEntriesReply]}}]\n"+
+			"expect: {downtime: '< 1s'}", end), scenarios.Options{})
+		require.NotContains(t, x.Summary, "stepped down at")
+	}
+}
+
+func TestAccountShowsTheCrashThatADiskCauses(t *testing.T) {
+	x := accountOf(t, "duration: 2s\nclients: {count: 1}\nexpect: {terms: '> 99'}\n"+
+		"timeline: [{at: 0s, timeout: n1}, {during: 500ms..1s, disk: {crash: 2}, on: n2}]", scenarios.Options{})
+	require.Regexp(t, `(?s)n2 crashes.*n2 starts`, x.Text())
 }

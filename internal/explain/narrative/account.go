@@ -85,6 +85,11 @@ func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
 			}
 		}
 	}
+	for _, s := range f.Spells { // the liveness check cuts links without an action
+		if _, ranked := ranks[s.From]; ranked && s.Kind == recording.CutOff && s.Holds(v.at) {
+			kept = append(kept, s.From)
+		}
+	}
 	places = slices.DeleteFunc(slices.Sorted(maps.Keys(ranks)), func(i int) bool { return slices.Contains(scripted, i) })
 	slices.SortFunc(places, func(a, b int) int { return cmp.Or(ranks[a]-ranks[b], b-a) })
 	limits := [...]int{mostSteps, accountSteps + 2, accountSteps + 2, accountSteps}

@@ -66,6 +66,11 @@ func addActions(f *finder, end int, needed []script.Entry) {
 		for _, i := range events {
 			f.add(i, fault)
 		}
+		if disk, _ := a.Scripted().(script.SetDisk); disk.Crashes > 0 { // its crashes are no actions
+			for _, id := range a.Nodes {
+				f.restarted(id, a.From, end)
+			}
+		}
 	}
 }
 

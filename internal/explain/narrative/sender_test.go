@@ -111,3 +111,31 @@ func TestLastTermThatChangesInARestart(t *testing.T) {
 		require.Equal(t, want, misreadLogEnd(f, v).Damage.Event)
 	}
 }
+
+func TestRepeatedSnapshotPointsToItsFirstMessage(t *testing.T) {
+	arrival := event{Kind: recording.Snapshot, RPC: raftdef.MsgInstallSnapshot, Node: 1, From: 2}
+	f := withStates(raftdef.Status{}, raftdef.Status{}, event{}, arrival, arrival, event{}, arrival)
+	addArrival(f, 4, itself)
+	require.Equal(t, map[int]weight{1: itself, 4: itself}, f.steps)
+	require.Equal(t, []string{"its first message arrived at 0s"}, f.notes[4])
+}
+
+func TestOnlyABatchOfAppliedEntriesIsNoted(t *testing.T) {
+	for applied, want := range map[raftdef.Index][]string{3: nil, 4: {"n1's applied index goes from 2 to 4"}} {
+		f := withStates(raftdef.Status{Applied: 2}, raftdef.Status{Applied: applied}, make([]event, 4)...)
+		noteApplied(f, 3)
+		require.Equal(t, want, f.notes[3])
+	}
+}
+
+func TestAccountKeepsACutThatIsNoAction(t *testing.T) {
+	f := withStates(raftdef.Status{}, raftdef.Status{}, make([]event, 2*accountSteps)...)
+	f.Spells = []recording.Spell{{Kind: recording.CutOff, Node: 1, From: 1, To: -1}}
+	for i := range f.Events {
+		f.Events[i].Kind = recording.Heartbeat
+		f.add(i, cause)
+	}
+	kept := f.shorten(f.choose(), &Diagnosis{}, Violation{at: len(f.Events) - 1}.resolved())
+	require.Contains(t, kept, 1)
+	require.NotContains(t, kept, 2)
+}

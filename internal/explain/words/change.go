@@ -48,7 +48,7 @@ func Changes(was, now *raftdef.Status, who raftdef.NodeID) []string {
 		}
 	}
 	if now.Base != was.Base {
-		say("has a snapshot up to index %d", now.Base)
+		say("has compacted its log up to index %d", now.Base)
 	}
 	if now.DurableIndex > was.DurableIndex {
 		say("has synced its log up to index %d", now.DurableIndex)

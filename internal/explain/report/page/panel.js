@@ -79,7 +79,7 @@ function differences(was, now) {
   if (was.last !== now.last) told.push(`last index ${was.last} → ${now.last}`);
   if (was.durable !== now.durable) told.push(`synced index ${was.durable} → ${now.durable}`);
   if (was.commit !== now.commit) told.push(`commit index ${was.commit} → ${now.commit}`);
-  if (was.base !== now.base) told.push(`snapshot up to ${now.base}`);
+  if (was.base !== now.base) told.push(`compacted up to ${now.base}`);
   return told;
 }
 
