@@ -78,7 +78,7 @@ func (s *shapeRecord) add(run *scenarios.Result) {
 
 // wasHurried reports whether the odd node of a run has stopped being slow before the end of its test.
 func wasHurried(run *scenarios.Result) bool {
-	return run.Obligations.Find(obligation.Exemption, progress.SlowNode) != nil
+	return run.Obligations.Find(obligation.Exemption, string(progress.SlowNode)) != nil
 }
 
 // missingWithShape returns the reason why a situation that only the run's shape allows has not arisen, or "".

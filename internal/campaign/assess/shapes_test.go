@@ -85,7 +85,7 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 	for reason, run := range map[string]scenarios.Result{
 		"no leader": {Obligations: obligation.Plan{{Key: obligation.Key{Kind: obligation.Rule}, Reason: "no leader"}}},
 		"full speed": {Obligations: obligation.Plan{
-			{Key: obligation.Key{Kind: obligation.Exemption, Name: progress.SlowNode}},
+			{Key: obligation.Key{Kind: obligation.Exemption, Name: string(progress.SlowNode)}},
 		}},
 		"not overtaken": {Rules: []rule.Evidence{{
 			Checkable: true, Required: []rule.Requirement{{What: "late", Reason: "not overtaken", NeedsShape: true}},

@@ -49,7 +49,7 @@ func TestRunsDifferIsExplained(t *testing.T) {
 }
 
 // exemptionName matches a constant of the type exemption, and a literal that is appended to a list of exemptions.
-var exemptionName = regexp.MustCompile(`(?:\bexemption += |\b[eE]xempt[A-Z]\w* += |[eE]xemptions\)?, )"([a-z-]+)"`)
+var exemptionName = regexp.MustCompile(`(?:\bExemption += |\b[eE]xempt[A-Z]\w* += |[eE]xemptions\)?, )"([a-z-]+)"`)
 
 func TestEveryExemptionIsDeclared(t *testing.T) {
 	used := map[string]bool{}

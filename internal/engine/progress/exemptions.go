@@ -57,7 +57,7 @@ func ExcusedBy(exemptions []string) string {
 
 // SlowNode marks a run that has missed a deadline while its odd node was slow. Deadlines allow for one request at
 // that node, but not for a queue of them, so this shows no bug.
-const SlowNode = "slow-node"
+const SlowNode Exemption = "slow-node"
 
 // Limits returns the exemptions of a run that has ended.
 func (p *Check) Limits() []string {

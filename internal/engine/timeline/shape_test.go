@@ -102,7 +102,7 @@ func TestSlowNodeExcusesNoLastingStall(t *testing.T) {
 		}})
 		o.Start = func(w *sim.World) { world = w }
 		r := scenariotest.Play(t, text, o)
-		require.Contains(t, r.Exemptions, progress.SlowNode)
+		require.Contains(t, r.Exemptions, string(progress.SlowNode))
 		require.Equal(t, lasting, r.Property == "progress", r.Line())
 	}
 }

@@ -57,10 +57,3 @@ func (r *Run) excessDrift(f *Failure) string {
 
 // startup is how long the subject's nodes need after a restart.
 func (r *Run) startup() time.Duration { return r.opts.Subject.Capabilities().Startup }
-
-// dependsOnTiming reports whether an expected count assumes timeouts that the subject does not use.
-func (r *Run) dependsOnTiming(m script.Metric) bool {
-	s := r.opts.Subject
-	return faultmodel.OwnTiming(s) && r.scenario.Subject == "" &&
-		(m == script.RPCs || m == script.Bytes)
-}
