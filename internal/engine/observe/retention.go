@@ -22,8 +22,8 @@ func (p *promises) compacts(n *Node) {
 }
 
 // silentTimeouts is the silence that ends a catch-up, in election timeouts: twice the built-in Raft's own limit. Like
-// that limit, it doubles with each further snapshot.
-const silentTimeouts = 20
+// that limit, it doubles with each further snapshot, up to maxDoublings times.
+const silentTimeouts, maxDoublings = 20, 6
 
 // catchUp is a follower's recovery from a snapshot, during which its leader may retain entries. Only the follower's
 // replies prove it, because a leader may also send a snapshot to a dead node.
@@ -45,7 +45,7 @@ func (n *Node) noteChunk(to raftdef.NodeID, m *raftdef.Message, now time.Duratio
 	case m.Term != c.term:
 		*c = catchUp{term: m.Term, first: index, latest: index, begun: now}
 	case index != c.latest:
-		c.latest, c.further = index, c.further+1
+		c.latest, c.further = index, min(c.further+1, maxDoublings)
 	}
 }
 

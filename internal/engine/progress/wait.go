@@ -14,7 +14,7 @@ const (
 	// noPreVoteFactor extends the bound of a bare quorum without PreVote. Nodes whose logs are too short to win then
 	// take the votes of term after term: with three of four such nodes, about one election in ten succeeds.
 	noPreVoteFactor = 4
-	// maxExtensions limits the additional time for a backlog or for slow elections, in bounds.
+	// maxExtensions limits the additional time for slow elections, and for gains that might never end, in bounds.
 	maxExtensions = 10
 )
 

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// After a gain, a wait stays open for at most gainRounds if the settings account for the pace, and for stepRounds
-	// if the pace is unknown.
+	// Entries at the pace of the settings extend a wait up to gainRounds after the last of them. A gain at an unknown
+	// pace extends it by stepRounds.
 	gainRounds, stepRounds = Rounds / 2, 8
 	// maxCatchUpRounds ends the wait on a link that is too narrow even for the heartbeats, whose queue only grows.
 	maxCatchUpRounds = 1000 * Rounds
@@ -29,8 +29,9 @@ type CatchUp struct {
 	p     *Check
 	nodes []raftdef.NodeID
 	// target is the end of the longest log when the wait began. owed and lag are the fewest entries that the nodes have
-	// since lacked of that log, and of the longest. Both can fall only so often.
-	target, owed, lag raftdef.Index
+	// since lacked of that log, and of the longest. unapplied is the same for their state machines. All three can fall
+	// only so often.
+	target, owed, lag, unapplied raftdef.Index
 	// The shortest log, the commit index and the searches of new leaders may advance for ever, so they count only
 	// before openEnd. searches holds each node's state at the last look, by ID.
 	shortest, commit raftdef.Index
@@ -53,7 +54,7 @@ func (p *Check) NewCatchUp(nodes []raftdef.NodeID, bound time.Duration) CatchUp 
 	c := CatchUp{p: p, nodes: nodes, begun: p.now(), shortest: p.shortestLog(), commit: p.Watch.Commit}
 	c.target, c.openEnd = c.longest(), c.begun+(1+maxExtensions)*bound
 	c.owed = c.missing(c.target)
-	c.lag = c.owed
+	c.lag, c.unapplied = c.owed, c.toApply()
 	return c
 }
 
@@ -63,7 +64,9 @@ func (c *CatchUp) Look() {
 	owed, lag := min(c.owed, c.missing(c.target)), min(c.lag, c.missing(c.longest()))
 	entries := max(c.owed-owed, c.lag-lag)
 	stepped := entries > 0 && (p.OnWire() || slices.ContainsFunc(c.nodes, c.hasNarrowLink))
-	c.owed, c.lag = owed, lag
+	unapplied := min(c.unapplied, c.toApply())
+	entries = max(entries, c.unapplied-unapplied)
+	c.owed, c.lag, c.unapplied = owed, lag, unapplied
 	if p.now() < c.openEnd {
 		grown := max(p.shortestLog(), c.shortest) - c.shortest
 		c.shortest, entries = c.shortest+grown, max(entries, grown)
@@ -135,6 +138,14 @@ func (c *CatchUp) longest() (last raftdef.Index) {
 func (c *CatchUp) missing(last raftdef.Index) (sum raftdef.Index) {
 	for _, id := range c.nodes {
 		sum += last - min(c.p.LastIndex(id), last)
+	}
+	return sum
+}
+
+// toApply returns how many entries up to the target the nodes have yet to apply in all.
+func (c *CatchUp) toApply() (sum raftdef.Index) {
+	for _, id := range c.nodes {
+		sum += c.target - min(c.p.Watch.Node(id).Seen.Applied, c.target)
 	}
 	return sum
 }

@@ -91,15 +91,15 @@ func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 	return until
 }
 
-// expectsOutageAfter reports whether an expectation demands an outage that reaches past a time. A total of the whole
+// expectsOutage reports whether an expectation demands an outage that reaches into a wait. A total of the whole
 // run does not, because the time before may account for it.
-func (r *Run) expectsOutageAfter(t time.Duration) bool {
+func (r *Run) expectsOutage(wait availability.OpenWait) bool {
 	return slices.ContainsFunc(r.absoluteWants(), func(want script.Want) bool {
 		if total, ok := want.(script.Counts); ok && total.To == 0 || want.Key() == string(script.FirstLeader) {
 			return false
 		}
 		_, to := periodOf(want, r.uptime.end)
-		return to > t && demandsOutage(want)
+		return to > wait.From && r.allows(want, wait)
 	})
 }
 

@@ -93,7 +93,8 @@ func (c *Count) add(o *Obligation, seed, run uint64) {
 
 func (c *Count) takeExample(o *Obligation, seed uint64, first bool) {
 	need := max(c.Need, o.Need)
-	if first || o.Ended && !c.Ended || c.Missed == 0 && (o.State == NotShown || o.Reason != "" && c.Reason == "") {
+	worse := o.Ended && !c.Ended || o.OffBy > c.OffBy
+	if first || worse || c.Missed == 0 && (o.State == NotShown || o.Reason != "" && c.Reason == "") {
 		c.Obligation, c.Seed = *o, seed
 	}
 	c.Need = need

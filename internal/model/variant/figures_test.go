@@ -91,7 +91,7 @@ func TestAssessmentShowsMeasurements(t *testing.T) {
 	require.NoError(t, runner.Run(t.Context()))
 	require.False(t, runner.AnyFailed())
 	lines := runner.Gaps().In(triage.ShortView).Of(triage.MeasurementGap).Lines()
-	require.Regexp(t, `measured: .*leader-failure.yaml:\d+: expected commits >= \d+ .* there were \d+ \(seed 1;`,
+	require.Regexp(t, `measured: .*leader-failure.yaml:\d+: expected commits >= \d+ .* there were \d+ \(seed [12];`,
 		strings.Join(lines, "\n"))
 }
 
