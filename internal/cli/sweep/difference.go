@@ -34,7 +34,7 @@ type Difference struct {
 	Pairs, Differing, alike int
 	// Base is the first combination's mean over those seeds.
 	Base, Mean float64
-	// Margin is half the width of the confidence interval. It may be reported only if hasInterval.
+	// Margin is half the width of the confidence interval. It needs hasDirection, and the text also hasInterval.
 	Margin    float64
 	Direction Direction
 	// blocked is set if [Difference.confirm] has withdrawn the direction.
