@@ -27,12 +27,12 @@ func gitOutput(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// Users copy the shipped scenarios, and their copies get no allowances. Each passed in its release, and so still must.
+// Users copy the shipped scenarios, and an edited copy gets no allowances. Each passed in its release, and still must.
 func TestReleasedScenariosPassAsUsersFiles(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	releases := strings.Fields("1ff3bd4 7ff84d8 e3961da 763629d4 f599a76c 64b3775f 725e0c48 5159048d f77d506d " +
-		"02b5e77d dbd340e2")
+		"02b5e77d dbd340e2 9d143e48")
 	directories := strings.Fields(". bench mit-6.5840 regressions reports timeouts testdata/pinned")
 	seen, ran, changed := map[string]bool{}, map[string]bool{}, map[string]obligation.Outcome{}
 	for _, release := range releases {
@@ -43,7 +43,7 @@ func TestReleasedScenariosPassAsUsersFiles(t *testing.T) {
 				continue
 			}
 			seen[blob] = true
-			f, err := scenarios.Parse("copy.yaml", []byte(gitOutput(t, "cat-file", "blob", blob)))
+			f, err := scenarios.Parse("copy.yaml", []byte(gitOutput(t, "cat-file", "blob", blob)+"# edited\n"))
 			require.NoError(t, err, "%s:%s", release, name)
 			text := string(script.Format(f.Scenario)) // most versions differ only in their comments
 			if ran[text] {
