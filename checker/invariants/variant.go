@@ -14,6 +14,8 @@ type declaration struct {
 	quorums        *quorums.Table
 	commitMessages []raftdef.MessageKind
 	waived         []string
+	// broken is the latest waived clause that a check has seen broken, or "".
+	broken string
 }
 
 // Declare adapts the checks to a variant's Quorums, CommitMessages and Waive. Call it before the first observation. It
@@ -43,9 +45,18 @@ func (c *Checker) unwaived(v *Violation) *Violation {
 	return v
 }
 
+// waives reports whether the variant waives the clause of a violation, and if so records it.
 func (c *Checker) waives(v *Violation) bool {
-	return slices.Contains(c.waived, v.Property+"/"+v.Code)
+	i := slices.Index(c.waived, v.Property+"/"+v.Code)
+	if i >= 0 {
+		c.broken = c.waived[i]
+	}
+	return i >= 0
 }
+
+// BrokenWaiver returns a clause that was broken but not reported, because the variant waives it, or "". In a batch of
+// inputs, it may also return a clause that one of those inputs has satisfied.
+func (c *Checker) BrokenWaiver() string { return c.broken }
 
 // commitsAsDeclared reports whether one of the variant's CommitMessages justifies a step's commit index. The check
 // committed-entries compares the entry with the committed one. If no node has committed it before, that check counts

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -86,3 +87,6 @@ func askTimers(v *raftdef.Variant, core any, configured raftdef.Timeouts) (t raf
 	}
 	return t, err
 }
+
+// BrokenWaiver returns a clause that the run has broken and the variant waives, or "".
+func BrokenWaiver(w *Watch) string { return cmp.Or(w.check.BrokenWaiver(), w.brokenWaiver) }

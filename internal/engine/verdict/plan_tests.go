@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/interrupt"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/rules"
 	"raftsim/internal/engine/situation"
@@ -94,6 +95,7 @@ func (r *Run) settleTests() {
 		if lost {
 			p.evidence[i].Disregard(DecoderLost)
 		}
+		p.evidence[i].Withdraw(observe.BrokenWaiver(r.watch))
 		r.settleRule(&p.evidence[i])
 	}
 	if report := p.interruption; report != nil {

@@ -55,6 +55,18 @@ type Evidence struct {
 	Exemptions []string
 	// NoSnapshot is the reason that the run has given for the situations that lack a snapshot, or "".
 	NoSnapshot string
+	// BrokenWaiver is a waived clause that one of the runs has broken, or "".
+	BrokenWaiver string `json:",omitempty"`
+}
+
+// Withdraw discards all situations once a run has broken a waived clause, which may be "" for none. That may have been
+// a breach of the rule, so no other run makes up for it.
+func (e *Evidence) Withdraw(clause string) {
+	e.BrokenWaiver = cmp.Or(e.BrokenWaiver, clause)
+	if e.BrokenWaiver != "" {
+		e.Situations, e.Checkable = nil, false
+		e.Disregard("the variant waives " + e.BrokenWaiver + ", which a run has broken")
+	}
 }
 
 // ExplainNoSnapshot replaces that reason by one that covers more than this run.
@@ -162,6 +174,7 @@ func (e *Evidence) Add(other *Evidence) {
 	if e.Reason == "" {
 		e.Reason, e.Remedy = other.Reason, other.Remedy
 	}
+	e.Withdraw(other.BrokenWaiver)
 }
 
 // Total returns the number of situations.

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/variant"
 	"raftsim/raft"
@@ -252,23 +253,18 @@ func TestOwnInvariantFailsAtItsEvent(t *testing.T) {
 	require.Equal(t, last.At, r.At)
 }
 
-func TestWaivedClauseLeavesItsRuleUntested(t *testing.T) {
-	for _, c := range []struct{ clause, rule, outcome string }{
-		{"durable-promises/ack-not-synced", rule.DurableEntries, rule.NotCheckable},
-		{"durable-promises/ack-not-synced", rule.PowerFailure, rule.NotCheckable},
-		{"committed-entries/no-majority", rule.MajorityCommits, rule.NotCheckable},
-		{"promises/transfer-not-aborted", rule.DurableEntries, rule.Held},
-	} {
-		declare(t, waiving(c.clause))
-		var all rule.Evidence
-		for seed := uint64(1); seed <= 5; seed++ {
-			r := load(t, "rules/"+c.rule).Run(seed, scenarios.Options{})
-			require.Len(t, r.Rules, 1)
-			all.Add(&r.Rules[0])
-		}
-		require.Equal(t, c.outcome, all.Outcome(), c)
-		if c.outcome != rule.Held {
-			require.Contains(t, all.String(), "the variant waives "+c.clause)
-		}
+func TestOneBrokenWaiverLeavesARuleUntested(t *testing.T) {
+	declare(t, waiving("promises/transfer-not-aborted"))
+	var all rule.Evidence
+	for seed := uint64(1); seed <= 5; seed++ {
+		r := load(t, "rules/"+rule.DurableEntries).Run(seed, scenarios.Options{Script: func(r *scenarios.Run) {
+			if seed == 3 {
+				r.Watch().Fail(failure.Lookup("promises", "transfer-not-aborted"), failure.Fields{})
+			}
+		}})
+		require.Equal(t, seed == 3, r.Rules[0].Total() == 0, "a waiver that is not broken withdraws nothing")
+		all.Add(&r.Rules[0])
 	}
+	require.Equal(t, rule.NotCheckable, all.Outcome())
+	require.Contains(t, all.String(), "the variant waives promises/transfer-not-aborted")
 }
