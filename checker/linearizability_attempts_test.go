@@ -63,11 +63,64 @@ func historyWithTimeouts(seed uint64) []Operation {
 	return ops
 }
 
-// A short history is decided by the first attempt, so the other kinds are also called directly.
+// historyWithCoveredWrites generates a history of two or three values in which most writes time out, and many hide a
+// slow write that returns between two later reads.
+func historyWithCoveredWrites(seed uint64) (ops []Operation) {
+	r := rand.New(rand.NewPCG(seed, 4))
+	values, extras, tick := 2+r.IntN(2), r.IntN(2), 1+r.IntN(2)*r.IntN(5)
+	value := func() string { return fmt.Sprint(r.IntN(values)) }
+	state, free := "", make([]time.Duration, 32)
+	record := func(o Operation, early, late int, unknown bool) {
+		at := 40 + 2*len(ops)
+		call := time.Duration((at - early) / tick)
+		client := slices.IndexFunc(free, func(end time.Duration) bool { return end <= call })
+		o = o.by(uint64(client), call, time.Duration((at+late)/tick))
+		if next, ok := o.apply(state); ok {
+			state = next
+		}
+		if unknown {
+			o = o.unanswered()
+		}
+		ops, free[client] = append(ops, o), o.end()
+	}
+	for count := 8 + r.IntN(9); len(ops) < count; {
+		if r.IntN(2) == 0 {
+			record([]Operation{put(value()), add(value())}[r.IntN(1+extras)], r.IntN(3), r.IntN(8), false)
+		}
+		write := []Operation{put(value()), cas(state, value(), state, true), add(value())}[r.IntN(2+extras)]
+		if r.IntN(4) == 0 {
+			record(write, r.IntN(3), r.IntN(3), false)
+		} else {
+			record(write, r.IntN(40), 0, true)
+		}
+		for range 1 + r.IntN(2) {
+			read := get(state)
+			if r.IntN(6) == 0 {
+				read = []Operation{get(value()), untold(value(), "unused")}[r.IntN(1+extras)]
+			}
+			record(read, 0, 0, false)
+		}
+	}
+	return ops
+}
+
+func TestTimedOutPutCoversAWriteThatACASCannot(t *testing.T) {
+	h := historyOf(
+		put("a").by(1, 1, 2), cas("a", "v", "", false).by(2, 3, 0), put("v").by(3, 3, 0), put("w").by(4, 4, 10),
+		get("v").by(1, 5, 6), get("v").by(1, 11, 12), put("a").by(1, 13, 14), get("v").by(1, 15, 16))
+	require.Equal(t, VerdictLinearizable, Linearizable(h, 0).Verdict)
+}
+
 func TestEveryAttemptAgreesWithBruteForce(t *testing.T) {
+	t.Run("timeouts", func(t *testing.T) { compareAttempts(t, historyWithTimeouts) })
+	t.Run("covered writes", func(t *testing.T) { compareAttempts(t, historyWithCoveredWrites) })
+}
+
+// A short history is decided by the first attempt, so the other kinds are also called directly.
+func compareAttempts(t *testing.T, generate func(seed uint64) []Operation) {
 	histories, violations, refuted := int(*histories/5), 0, 0
 	for seed := range uint64(histories) {
-		ops := historyWithTimeouts(seed)
+		ops := generate(seed)
 		h, want, verdict := historyFromOperations(ops), possible, VerdictLinearizable
 		if !bruteForce(ops) {
 			want, verdict = impossible, VerdictNotLinearizable

@@ -16,6 +16,7 @@ import (
 //
 //  1. What needs the state as it is and leaves it so takes effect at once. Move it to the front of the order: nothing after it notices.
 //  2. Of operations with the same effect the one that returns first is next. If the order has another one here, exchange the two.
+//     An optional swap also goes before an optional write of the same value, unless a write or an append is owed.
 //  3. A state that no operation left can tell from others becomes unseen. See linearizability_effects.go.
 //  4. At an unseen state, a write takes effect at once if nobody needs what it leaves but reads that are under way, and those with it.
 //     Take them out of the order: what followed the write did not need its state, so it does not need the one
@@ -575,7 +576,8 @@ func (x *explorer) offer(c choice) {
 func (x *explorer) replaces(i, j int32) bool {
 	e, f := &x.items[i].effect, &x.items[j].effect
 	if x.optional(i) && x.optional(j) && e.kind == swaps && f.kind == writes {
-		return true // j can take any later place of i
+		// j can take any later place of i. But i can take this one only if j has nothing to cover (rule 5).
+		return !slices.ContainsFunc(x.open, func(k int32) bool { return x.owed(k) && x.items[k].effect.unconditional() })
 	}
 	return x.end[i] <= x.end[j] && e.same(f) && x.exchangeable(i, j) && (e.kind == writes || x.owed(i) || !x.owed(j))
 }
