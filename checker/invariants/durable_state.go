@@ -18,19 +18,22 @@ import (
 // changes from Nil only, unless currentTerm grows (HandleRequestVoteRequest, Timeout, UpdateTerm).
 func (c *Checker) durableState(s *step) *Violation {
 	id, o, was := s.n.id, s.o, s.was
-	switch {
-	case o.DurableTerm < was.durableTerm:
-		return violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm})
-	case o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None &&
-		!s.n.keepsVote(o.DurableTerm, was.durableVote, o.DurableVote):
-		return violation(failure.DiskVoteChanged,
-			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)})
-	case !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote && !s.storesLeader:
-		return s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote})
-	case o.DurableTerm > o.Term:
-		return s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm})
-	case o.DurableTerm == o.Term && o.DurableVote != raftdef.None && !s.n.keepsVote(o.Term, o.DurableVote, o.Vote):
-		return s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote})
+	if o.DurableTerm < was.durableTerm {
+		c.report(s.at, violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm}))
 	}
-	return nil
+	if o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None &&
+		!s.n.keepsVote(o.DurableTerm, was.durableVote, o.DurableVote) {
+		c.report(s.at, violation(failure.DiskVoteChanged,
+			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)}))
+	}
+	if !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote && !s.storesLeader {
+		c.report(s.at, s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote}))
+	}
+	if o.DurableTerm > o.Term {
+		c.report(s.at, s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm}))
+	}
+	if o.DurableTerm == o.Term && o.DurableVote != raftdef.None && !s.n.keepsVote(o.Term, o.DurableVote, o.Vote) {
+		c.report(s.at, s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote}))
+	}
+	return c.first
 }

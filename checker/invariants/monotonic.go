@@ -17,25 +17,31 @@ import "raftsim/internal/failure"
 // may not.
 func (c *Checker) monotonic(s *step) *Violation {
 	o, was := s.o, s.was
-	switch {
-	case !s.boot && o.Term < was.term:
-		return s.violated(failure.TermFell, facts{OtherTerm: was.term})
-	case s.boot && o.Term < was.durableTerm:
-		return s.violated(failure.TermFellInRestart, facts{OtherTerm: was.durableTerm})
-	case o.Commit < was.commit:
-		return s.violated(failure.CommitFell, facts{Index: was.commit, Commit: o.Commit})
-	case o.Applied < was.applied:
-		return s.violated(failure.AppliedFell, facts{Index: was.applied, Applied: o.Applied})
-	case o.Applied > o.Commit:
-		return s.violated(failure.AppliedBeyondCommit, facts{Index: o.Applied, Commit: o.Commit})
-	case o.Commit > o.LastIndex:
-		return s.violated(failure.CommitBeyondLog, facts{Commit: o.Commit, Last: o.LastIndex})
-	case s.unordered != 0:
-		i := s.unordered
-		return s.violated(failure.TermsUnordered,
-			facts{Index: i, EntryTerm: s.n.log.term(i), OtherEntryTerm: s.n.log.term(i - 1)})
-	case s.lastTerm > o.Term:
-		return s.violated(failure.EntryFromLaterTerm, facts{Index: o.LastIndex, EntryTerm: s.lastTerm})
+	if !s.boot && o.Term < was.term {
+		c.report(s.at, s.violated(failure.TermFell, facts{OtherTerm: was.term}))
 	}
-	return nil
+	if s.boot && o.Term < was.durableTerm {
+		c.report(s.at, s.violated(failure.TermFellInRestart, facts{OtherTerm: was.durableTerm}))
+	}
+	if o.Commit < was.commit {
+		c.report(s.at, s.violated(failure.CommitFell, facts{Index: was.commit, Commit: o.Commit}))
+	}
+	if o.Applied < was.applied {
+		c.report(s.at, s.violated(failure.AppliedFell, facts{Index: was.applied, Applied: o.Applied}))
+	}
+	if o.Applied > o.Commit {
+		c.report(s.at, s.violated(failure.AppliedBeyondCommit, facts{Index: o.Applied, Commit: o.Commit}))
+	}
+	if o.Commit > o.LastIndex {
+		c.report(s.at, s.violated(failure.CommitBeyondLog, facts{Commit: o.Commit, Last: o.LastIndex}))
+	}
+	if s.unordered != 0 {
+		i := s.unordered
+		c.report(s.at, s.violated(failure.TermsUnordered,
+			facts{Index: i, EntryTerm: s.n.log.term(i), OtherEntryTerm: s.n.log.term(i - 1)}))
+	}
+	if s.lastTerm > o.Term {
+		c.report(s.at, s.violated(failure.EntryFromLaterTerm, facts{Index: o.LastIndex, EntryTerm: s.lastTerm}))
+	}
+	return c.first
 }

@@ -1,6 +1,13 @@
 package invariants
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/failure"
+	"raftsim/raft/raftdef"
+)
 
 func TestMonotonic(t *testing.T) {
 	scripts{
@@ -47,4 +54,17 @@ func TestMonotonic(t *testing.T) {
 			n[2].writes(1, 3, 4)
 		}, "n2 is in term 3 with an entry of term 4 at index 2"},
 	}.run(t, "monotonic")
+}
+
+func TestWaivedFallOfATermHidesNoOtherClause(t *testing.T) {
+	for waived, other := range map[*failure.Kind]*failure.Kind{
+		failure.TermFell: failure.CommitBeyondLog, failure.DiskTermFell: failure.TermBehindDisk,
+	} {
+		w := newCluster(t, 3, waived.Check)
+		require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{waived.Check + "/" + waived.Code}}, nil))
+		w.nodes[1].follows(5)
+		w.nodes[1].shows(func(o *Observation) { o.Term, o.DurableTerm, o.Commit = 3, 4, 1 })
+		require.NotNil(t, w.c.Violation(), waived.Code)
+		require.Equal(t, other.Code, w.c.Violation().Code)
+	}
 }
