@@ -45,7 +45,7 @@ func (a *Assessment) Undecided() string {
 func (r *Runner) Incomplete() string {
 	why := r.Assessment.Incomplete()
 	switch {
-	case why != DidNotWork && r.Default && r.UncheckedReads() != nil:
+	case why != DidNotWork && r.Undecided() == "" && r.Default && r.UncheckedReads() != nil:
 		return NoReads
 	case why == "" && r.CountRules().TooFew():
 		return TooFewRules

@@ -31,6 +31,9 @@ func (r *Runner) Default(t *testing.T) {
 		t.Log(text)
 	})
 	conclude(t, campaign.Decide())
+	if !t.Failed() {
+		r.ReportUndecided(t, campaign.Assessment)
+	}
 	if n := campaign.CountRules(); n.TooFew() && !t.Failed() {
 		t.Run("enough-rules", func(t *testing.T) { t.Skipf("%v: most rules; %v", obligation.NotShown, n) })
 	}

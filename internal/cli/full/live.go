@@ -169,6 +169,7 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 		s.Sayf("interrupted after %d of %s\n", done, phrase.Count(seeds.Len(), "run"))
 	}
 	decision := t.Decide(obligation.Completed(obligation.Command, !interrupted))
+	render.PrintUndecided(s, file.Scenario.Name, t.Account())
 	render.PrintUnmet(s, decision)
 	return console.End(console.ExitOf(decision))
 }

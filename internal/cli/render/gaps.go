@@ -117,6 +117,13 @@ func PrintUnmet(s console.Streams, d obligation.Decision) {
 	}
 }
 
+// PrintUndecided prints that a result is incomplete if one of its runs has a history without a verdict.
+func PrintUndecided(s console.Streams, title string, a *triage.Account) {
+	if why := a.Undecided(); why != "" {
+		s.Printf("incomplete: %s: %s\n", title, why)
+	}
+}
+
 func describeUnmet(d obligation.Decision) (lines []string) {
 	for i := range d.Unmet {
 		if o := &d.Unmet[i]; d.Outcome == obligation.Inconclusive && o.Name != obligation.PlannedRuns {

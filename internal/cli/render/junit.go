@@ -166,6 +166,9 @@ func WriteJUnit(
 	output := strings.Join(append([]string{phrase.Count(passed, "run") + " passed"}, notes...), "\n")
 	// CI systems follow a test by its name, so the name has no count.
 	u.Cases = append(u.Cases, junitCase{Class: name, Name: "runs that passed", Time: seconds(r.RunS), Output: output})
+	if why := incompleteCampaign(r); why != "" {
+		u.Cases[0].Skipped = &junitFault{Message: "incomplete: " + why}
+	}
 	for _, g := range r.Groups {
 		fault := &junitFault{Message: phrase.Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
 		for _, f := range g.Failures {
@@ -231,8 +234,6 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
 		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: obligation.NotShown.String() + ": " + reason}
-		} else if why := r.Account.Undecided(); why != "" {
-			c.Skipped = &junitFault{Message: "incomplete: " + why}
 		} else if why := r.Account.NotWorking(); why != "" {
 			c.Skipped = &junitFault{Message: "incomplete: the cluster did not work: " + why}
 		} else if r.Case != nil && (r.Line().Incomplete() || r.Line().Outcome == assess.NotRun) {
@@ -240,6 +241,9 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 		}
 		if r.IsRule() {
 			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
+		}
+		if why := r.Account.Undecided(); why != "" && c.Failure == nil && c.Error == nil {
+			c.Skipped = &junitFault{Message: "incomplete: " + why}
 		}
 		u.Cases = append(u.Cases, c)
 	}

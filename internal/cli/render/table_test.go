@@ -12,7 +12,9 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -118,4 +120,30 @@ func TestFunctionsOfRaftAreNamedFirst(t *testing.T) {
 	functions := &assess.Functions{Total: 9, NeverRan: []string{"a", "b", "c", "onTimeoutNow"}}
 	printOmissions(console.Streams{Out: &out}, nil, &assess.Record{Functions: functions})
 	require.Contains(t, out.String(), "never ran: 4 of 9 functions, such as onTimeoutNow, a, b (")
+}
+
+func TestUndecidedHistoryOutweighsAHeldRuleAndUncheckedReads(t *testing.T) {
+	const why = "the history of seed 1 is undecided"
+	file, err := scenarios.Load("rules/leases")
+	require.NoError(t, err)
+	table := NewTable([]scenarios.File{file})
+	for seed := range file.Scenario.Seeds.All() {
+		r := file.Run(seed, scenarios.Options{})
+		for _, detail := range []string{"", noeffect.Decision} {
+			key := obligation.Key{Kind: obligation.Effect, Name: noeffect.History, Detail: detail}
+			r.Obligations.Add(obligation.Obligation{Key: key, Reason: "a gap"})
+		}
+		table.Add(&r)
+	}
+	require.Equal(t, rule.Held, table.Rows[0].Line().Label(), table.Rows[0].Line().Text)
+	var out strings.Builder
+	s := console.Streams{Out: &out}
+	require.Equal(t, &junitFault{Message: "incomplete: " + why}, table.junit(s, &mutant.Flag{}, nil).Cases[0].Skipped)
+	PrintUndecided(s, "title", table.Account())
+	require.Equal(t, "incomplete: title: "+why+"\n", out.String())
+
+	runner := assess.Runner{Assessment: table.Assessment}
+	runner.Default = true
+	require.NotNil(t, runner.UncheckedReads())
+	require.Contains(t, runner.Incomplete(), why)
 }

@@ -22,16 +22,17 @@ func (r *Run) optsOutOfHistory() bool {
 	})
 }
 
+const undecidedReason, undecidedRemedy = "the search exhausted its step budget", "use more keys or fewer clients"
+
 // checkHistory checks the operations so far. Unless a decision is required, an exhausted budget leaves the run a pass,
 // and makes the result incomplete.
 func (r *Run) checkHistory(required bool) {
 	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
 	if out.Verdict == checker.VerdictInconclusive && out.Fault == "" && !required {
-		const reason, remedy = "the search exhausted its step budget", "use more keys or fewer clients"
-		r.effect(noeffect.History, noeffect.Decision).Miss(reason, remedy)
+		r.effect(noeffect.History, noeffect.Decision).Miss(undecidedReason, undecidedRemedy)
 		if r.history == nil { // otherwise the part before the final reads is decided
 			r.history = &out
-			r.check(script.Linearizability).Miss(reason, remedy)
+			r.check(script.Linearizability).Miss(undecidedReason, undecidedRemedy)
 		}
 		return
 	}

@@ -265,6 +265,15 @@ func TestOneUndecidedHistoryMakesTheResultIncomplete(t *testing.T) {
 	require.Equal(t, obligation.Inconclusive, runner.Decide().Outcome)
 }
 
+func TestKnownFailureHidesNoUndecidedHistory(t *testing.T) {
+	const text = "duration: 2s\nclients: {count: 6, rate: 100/s, keys: 1, mix: {get: 40%, put: 30%, delete: 30%}}\n" +
+		"expect: [{by: 1s, elections: \"> 9\"}]\n"
+	r := scenariotest.Play(t, text, scenarios.Options{HistoryBudget: 1, Trace: emptyAnswers})
+	require.Equal(t, script.CountsHold, r.Property)
+	r.Verdict = assess.KnownFailure
+	require.Contains(t, assess.IncompleteRun(&r), "is undecided")
+}
+
 func TestOperationWithoutEffectIsNotTested(t *testing.T) {
 	refuse := func(e *sim.Event) {
 		if e.Kind == sim.EventAnswer && e.Response.Status == kv.OK {
