@@ -87,6 +87,7 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		lost + `expect: {during: 3s..6s, rpcs: "< 5000"}`:                          true,
 		lost + `expect: {latency: {max: ">= 1ms"}}`:                                true,
 		"cluster: {election_timeout: 2s..3s}\ntimeline: [{at: 4s, crash: leader}]": false,
+		slowTimeouts + twoClients + "timeline: [{at: 4400ms, crash: leader}]":      false,
 		stuck + `expect: {downtime: "< 2h"}`:                                       true,
 		"cluster: {election_timeout: 6s..7s}":                                      false,
 		slowTimeouts + "timeline: [{during: 1s..5900ms, crash: all}]":              false,
