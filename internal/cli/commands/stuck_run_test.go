@@ -43,8 +43,8 @@ func TestStuckRunDelaysNoCommand(t *testing.T) {
 		code       int
 	}{
 		{"fuzz x.yaml --time 1m", "abandoned 1 run", 0, console.ExitNothingRan},
-		{"fuzz x.yaml --faults duplicate --time 1m", "abandoned 1 run", 1, console.ExitPass},
-		{"fuzz x.yaml --faults duplicate", "interrupted after 1 run", 1, console.ExitUnfinished},
+		{"fuzz x.yaml --skip-faults delay --time 1m", "abandoned 1 run", 1, console.ExitPass},
+		{"fuzz x.yaml --skip-faults delay", "interrupted after 1 run", 1, console.ExitUnfinished},
 		{"run x.yaml --details", "inconclusive, no failure so far", 1, console.ExitInconclusive},
 		{"run x.yaml --check-determinism", "no difference so far", 2, console.ExitInconclusive},
 		{"run early.yaml --reports r --details", "no time was left", 2, console.ExitViolation},

@@ -47,7 +47,7 @@ func TestDirectoriesAreSearchedAtAnyDepth(t *testing.T) {
 
 	inFolder(t, map[string]string{"calm.yaml": calm, "r/a/empty": ""})
 	require.Equal(t, console.ExitPass,
-		mysim(t, mine("v2"), "fuzz", "calm.yaml", "--faults", "duplicate", "--count", "1", "--out", "r/1.jsonl").code)
+		mysim(t, mine("v2"), "fuzz", "calm.yaml", "--skip-faults", "delay", "--count", "1", "--out", "r/1.jsonl").code)
 	mysim(t, broken(), "fuzz", "--count", "6", "--out", "r/a/2.jsonl")
 	for range 2 { // the second time, the directory holds the summary too
 		require.Contains(t, exits(t, console.ExitViolation, "merge r --out r/summary.jsonl"), "2 files: 7 runs")
@@ -61,7 +61,7 @@ func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
 		"history.jsonl": contentOf(t, "testdata/stale-read.jsonl"), "jepsen.jsonl": `{"process":1,"f":"read"}`,
 	}
 	inFolder(t, files)
-	exits(t, console.ExitPass, "fuzz x.yaml --faults duplicate --count 1 --out results.jsonl")
+	exits(t, console.ExitPass, "fuzz x.yaml --skip-faults delay --count 1 --out results.jsonl")
 	files["results.jsonl"] = contentOf(t, "results.jsonl")
 	files["trace.txt"] = raftsim(t, "replay", "x.yaml", "--seed", "1", "--trace").out
 	files["records.jsonl"] = raftsim(t, "run", "x.yaml", "--json").out
