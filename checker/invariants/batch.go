@@ -82,27 +82,27 @@ func (c *Checker) refinesBatch(s *step) {
 		return
 	}
 	last := &batch[len(batch)-1].arrival
-	c.report(s.at, justify(batch, c.entersTerm(s, last), func(in *batched) bool { return in.term == o.Term },
+	c.record(s.at, justify(batch, c.entersTerm(s, last), func(in *batched) bool { return in.term == o.Term },
 		func(in *batched) *Violation { return c.entersTerm(s, &in.arrival) }))
 	if s.votes() {
-		c.report(s.at, c.grantsVoteIn(s, batch))
+		c.record(s.at, c.grantsVoteIn(s, batch))
 	}
 	if s.elected {
-		c.report(s.at, c.becomesLeader(s))
+		c.record(s.at, c.becomesLeader(s))
 	}
 	if o.Changed != 0 || s.renewed {
 		v := c.changesLog(s, last)
 		if v != nil && !s.renewed && o.Role != raftdef.Leader {
 			v = s.takesEntriesOf(batch)
 		}
-		c.report(s.at, v)
+		c.record(s.at, v)
 	}
 	if o.Commit > s.was.commit {
 		v := c.advancesCommit(s, last)
 		if v != nil && o.Role != raftdef.Leader {
 			v = c.advancesCommitIn(s, batch)
 		}
-		c.report(s.at, v)
+		c.record(s.at, v)
 	}
 }
 

@@ -130,16 +130,21 @@ func (c *Checker) meet(id raftdef.NodeID) *node {
 // checks says whether a property is to be checked.
 func (c *Checker) checks(p properties) bool { return c.on&p != 0 }
 
-// report records v unless it is nil, waived or not the first, and returns the first violation. A check with several
-// clauses reports each, so that a waived one hides no other.
-func (c *Checker) report(at Moment, v *Violation) *Violation {
+// record keeps v unless it is nil, waived or not the first. A check with several clauses records each, so that a waived
+// one hides no other.
+func (c *Checker) record(at Moment, v *Violation) {
 	if v != nil {
-		c.record(at, v)
+		c.keepFirst(at, v)
 	}
+}
+
+// report is like record, and returns the first violation.
+func (c *Checker) report(at Moment, v *Violation) *Violation {
+	c.record(at, v)
 	return c.first
 }
 
-func (c *Checker) record(at Moment, v *Violation) {
+func (c *Checker) keepFirst(at Moment, v *Violation) {
 	if c.first == nil && !c.waives(v) {
 		v.Moment = at
 		c.first = v

@@ -26,13 +26,13 @@ import (
 // proof (dissertation, appendix B.3).
 func (c *Checker) committedEntries(s *step) *Violation {
 	if s.o.Base != s.was.base || s.boot && s.o.Base != 0 {
-		c.report(s.at, c.baseCommitted(s))
+		c.record(s.at, c.baseCommitted(s))
 	}
 	if s.o.Commit > s.was.commit {
-		c.report(s.at, c.commitCovers(s))
+		c.record(s.at, c.commitCovers(s))
 	}
 	if s.claim != 0 {
-		c.report(s.at, c.commitBacked(s))
+		c.record(s.at, c.commitBacked(s))
 	}
 	if s.fork != 0 {
 		return c.committedKept(s)

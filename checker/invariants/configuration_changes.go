@@ -43,7 +43,7 @@ func (c *Checker) configurationChanges(s *step) *Violation {
 	}
 	if s.changes > 0 && o.Role == raftdef.Leader {
 		for k := len(n.configurations) - s.changes; k < len(n.configurations); k++ {
-			c.report(s.at, c.change(s, k))
+			c.record(s.at, c.change(s, k))
 		}
 	}
 	if s.renewed || s.rolledBack || s.changes > 0 || o.Configuration != n.shown || o.ConfigurationIndex != s.was.configuredAt {

@@ -206,7 +206,7 @@ func (c *Checker) settle(at Moment, n *node) {
 		if v == nil {
 			n.promise(p)
 		}
-		c.report(at, v)
+		c.record(at, v)
 	}
 	n.pending = n.pending[:0]
 }

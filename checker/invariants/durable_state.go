@@ -19,21 +19,21 @@ import (
 func (c *Checker) durableState(s *step) *Violation {
 	id, o, was := s.n.id, s.o, s.was
 	if o.DurableTerm < was.durableTerm {
-		c.report(s.at, violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm}))
+		c.record(s.at, violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm}))
 	}
 	if o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None &&
 		!s.n.keepsVote(o.DurableTerm, was.durableVote, o.DurableVote) {
-		c.report(s.at, violation(failure.DiskVoteChanged,
+		c.record(s.at, violation(failure.DiskVoteChanged,
 			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)}))
 	}
 	if !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote && !s.storesLeader {
-		c.report(s.at, s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote}))
+		c.record(s.at, s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote}))
 	}
 	if o.DurableTerm > o.Term {
-		c.report(s.at, s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm}))
+		c.record(s.at, s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm}))
 	}
 	if o.DurableTerm == o.Term && o.DurableVote != raftdef.None && !s.n.keepsVote(o.Term, o.DurableVote, o.Vote) {
-		c.report(s.at, s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote}))
+		c.record(s.at, s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote}))
 	}
 	return c.first
 }

@@ -465,10 +465,10 @@ func (c *Checker) keepsClaims(at Moment, n *node) {
 	term, commit := n.claimed, n.claimedCommit
 	n.claimed, n.claimedCommit, n.owing = 0, 0, false
 	if term != 0 && c.leaders[term] != n.id {
-		c.report(at, violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term}))
+		c.record(at, violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term}))
 	}
 	if commit > n.seen.commit {
-		c.report(at, n.announcesTooMuch(commit))
+		c.record(at, n.announcesTooMuch(commit))
 	}
 	c.servesReads(at, n)
 }

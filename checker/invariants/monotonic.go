@@ -18,30 +18,30 @@ import "raftsim/internal/failure"
 func (c *Checker) monotonic(s *step) *Violation {
 	o, was := s.o, s.was
 	if !s.boot && o.Term < was.term {
-		c.report(s.at, s.violated(failure.TermFell, facts{OtherTerm: was.term}))
+		c.record(s.at, s.violated(failure.TermFell, facts{OtherTerm: was.term}))
 	}
 	if s.boot && o.Term < was.durableTerm {
-		c.report(s.at, s.violated(failure.TermFellInRestart, facts{OtherTerm: was.durableTerm}))
+		c.record(s.at, s.violated(failure.TermFellInRestart, facts{OtherTerm: was.durableTerm}))
 	}
 	if o.Commit < was.commit {
-		c.report(s.at, s.violated(failure.CommitFell, facts{Index: was.commit, Commit: o.Commit}))
+		c.record(s.at, s.violated(failure.CommitFell, facts{Index: was.commit, Commit: o.Commit}))
 	}
 	if o.Applied < was.applied {
-		c.report(s.at, s.violated(failure.AppliedFell, facts{Index: was.applied, Applied: o.Applied}))
+		c.record(s.at, s.violated(failure.AppliedFell, facts{Index: was.applied, Applied: o.Applied}))
 	}
 	if o.Applied > o.Commit {
-		c.report(s.at, s.violated(failure.AppliedBeyondCommit, facts{Index: o.Applied, Commit: o.Commit}))
+		c.record(s.at, s.violated(failure.AppliedBeyondCommit, facts{Index: o.Applied, Commit: o.Commit}))
 	}
 	if o.Commit > o.LastIndex {
-		c.report(s.at, s.violated(failure.CommitBeyondLog, facts{Commit: o.Commit, Last: o.LastIndex}))
+		c.record(s.at, s.violated(failure.CommitBeyondLog, facts{Commit: o.Commit, Last: o.LastIndex}))
 	}
 	if s.unordered != 0 {
 		i := s.unordered
-		c.report(s.at, s.violated(failure.TermsUnordered,
+		c.record(s.at, s.violated(failure.TermsUnordered,
 			facts{Index: i, EntryTerm: s.n.log.term(i), OtherEntryTerm: s.n.log.term(i - 1)}))
 	}
 	if s.lastTerm > o.Term {
-		c.report(s.at, s.violated(failure.EntryFromLaterTerm, facts{Index: o.LastIndex, EntryTerm: s.lastTerm}))
+		c.record(s.at, s.violated(failure.EntryFromLaterTerm, facts{Index: o.LastIndex, EntryTerm: s.lastTerm}))
 	}
 	return c.first
 }

@@ -105,7 +105,7 @@ func (c *Checker) observe(at Moment, n *node, o *Observation, changed change) *V
 			s.n, s.o, s.at, s.changed, s.was, s.known = n, o, at, changed, &n.seen, c.Committed()
 			c.updateShadow(s)
 			for due := concerned[s.changed&anyChange] & c.on; due != 0 && c.first == nil; due &= due - 1 {
-				c.report(s.at, invariants[bits.TrailingZeros32(uint32(due))].check(c, s))
+				c.record(s.at, invariants[bits.TrailingZeros32(uint32(due))].check(c, s))
 			}
 			if c.first == nil && (s.elected || s.claim != 0) {
 				c.promiseToSelf(s)

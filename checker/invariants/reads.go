@@ -274,7 +274,7 @@ func (n *node) takeRound(m *raftdef.Message) {
 // servesReads asks, after an event, whether the node may have served the reads that it has.
 func (c *Checker) servesReads(at Moment, n *node) {
 	for k := range n.due {
-		c.report(at, c.servesRead(n, &n.due[k]))
+		c.record(at, c.servesRead(n, &n.due[k]))
 	}
 	n.due = n.due[:0]
 }
