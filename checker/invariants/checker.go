@@ -140,7 +140,9 @@ func (c *Checker) record(at Moment, v *Violation) {
 
 // report is like record, and returns the first violation.
 func (c *Checker) report(at Moment, v *Violation) *Violation {
-	c.record(at, v)
+	if v != nil { // a call of record would keep this from being inlined
+		c.keepFirst(at, v)
+	}
 	return c.first
 }
 
