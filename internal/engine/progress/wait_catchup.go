@@ -64,9 +64,10 @@ func (c *CatchUp) Look() {
 	owed, lag := min(c.owed, c.missing(c.target)), min(c.lag, c.missing(c.longest()))
 	entries := max(c.owed-owed, c.lag-lag)
 	stepped := entries > 0 && (p.OnWire() || slices.ContainsFunc(c.nodes, c.hasNarrowLink))
-	unapplied := min(c.unapplied, c.toApply())
-	entries = max(entries, c.unapplied-unapplied)
-	c.owed, c.lag, c.unapplied = owed, lag, unapplied
+	c.owed, c.lag = owed, lag
+	if unapplied := c.toApply(); unapplied < c.unapplied { // the time that an entry has earned also covers applying it
+		c.unapplied, c.gainedAt = unapplied, p.now()
+	}
 	if p.now() < c.openEnd {
 		grown := max(p.shortestLog(), c.shortest) - c.shortest
 		c.shortest, entries = c.shortest+grown, max(entries, grown)
