@@ -128,9 +128,13 @@ func junitCases(t *testing.T, path string) []xmlCase {
 
 func requireGoTestAgrees(t *testing.T, out string, seed uint64, run said) {
 	name := fmt.Sprintf("TestCommandsAgree/s%d", seed)
-	_, log, ran := strings.Cut(out, "=== RUN   "+name+"\n")
-	require.True(t, ran)
-	log, _, _ = strings.Cut(log, "=== RUN")
+	require.Contains(t, out, "=== RUN   "+name+"\n")
+	log := "" // the test's own lines, before and after the subtests of its failing seeds
+	for section := range strings.SplitSeq(out, "=== ") {
+		if header, lines, _ := strings.Cut(section, "\n"); strings.HasSuffix(header, " "+name) {
+			log += lines
+		}
+	}
 	require.Equal(t, run.code == console.ExitPass, strings.Contains(out, "--- PASS: "+name+" "))
 	require.Equal(t, notesIn(run.out), notesIn(log))
 }
