@@ -64,8 +64,7 @@ type Run struct {
 
 // Summarize ends the recording, and returns the measurements from time 0 to now. [Recorder.Complete] adds the rest.
 func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
-	totals := r.meter.Run(now)
-	r.clients, r.leaderless, r.downtime = *measure.ClientsOf(r.meter), totals.Leaderless, totals.Downtime
+	r.clients, r.totals = *measure.ClientsOf(r.meter), r.meter.Run(now)
 	c := &r.clients
 	s := &Summary{Runs: 1, Requests: c.Requests, Answered: c.Answered, Refused: c.Refused, Latency: c.Latency}
 	closed := func(service Service, w measure.Waits, to time.Duration) (longest Wait, share Share) {

@@ -41,7 +41,7 @@ type Figures struct {
 	// FirstLeader is open for a run without any leader, and Leaderless for one that ends without a leader.
 	FirstLeader Figure[time.Duration] `json:"first_leader_ns,omitzero"`
 	Leaderless  Figure[time.Duration] `json:"leaderless_ns,omitzero"`
-	// Downtime, Unread and Unserved are those of [measure.Window]. Downtime ends with the duration at the latest.
+	// Downtime, Unread and Unserved are those of [measure.Window]. They end with the duration at the latest.
 	Downtime Figure[time.Duration] `json:"downtime_ns,omitzero"`
 	Unread   Figure[time.Duration] `json:"without_read_ns,omitzero"`
 	Unserved Figure[time.Duration] `json:"client_unserved_ns,omitzero"`
@@ -89,16 +89,16 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 		if !ever {
 			f.FirstLeader = length{Value: end, Open: true}.ofSeed(seed)
 		} else {
-			f.Leaderless = length{Value: w.Leaderless, Of: end + w.Leaderless - r.leaderless, Open: !led}.ofSeed(seed)
+			f.Leaderless = length{Value: w.Leaderless, Of: end + w.Leaderless - r.totals.Leaderless, Open: !led}.ofSeed(seed)
 		}
 	}
 	if s.Writes.Time > 0 {
-		f.Downtime = period(r.downtime, "")
+		f.Downtime = period(r.totals.Downtime, "")
 	}
 	if s.Reads.Time > 0 {
-		f.Unread = period(w.Unread, "")
+		f.Unread = period(r.totals.Unread, "")
 	}
-	f.Unserved = period(w.Unserved, fmt.Sprintf("c%d", w.UnservedClient))
+	f.Unserved = period(r.totals.Unserved, fmt.Sprintf("c%d", r.totals.UnservedClient))
 	f.LatencyP50 = length{Value: w.Latency(500_000)}.ofSeed(seed)
 	f.LatencyP99 = length{Value: w.Latency(990_000)}.ofSeed(seed)
 	f.CorrectedP50 = length{Value: measure.CorrectedLatency(w, 500_000)}.ofSeed(seed)

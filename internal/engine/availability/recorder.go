@@ -28,10 +28,9 @@ type member struct {
 // Recorder follows one run. Changes of the leader and the quorum have exact times, whereas indexes are sampled.
 type Recorder struct {
 	// meter receives the leaders and the requests. The next fields are its totals at the end of the recording.
-	meter      *measure.Recorder
-	clients    measure.Clients
-	leaderless time.Duration
-	downtime   measure.Period
+	meter   *measure.Recorder
+	clients measure.Clients
+	totals  measure.Window
 	// patience is the longest wait that a [Share] leaves out: an ordinary failover takes two election timeouts.
 	patience time.Duration
 
