@@ -68,6 +68,9 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		lost  = twoClients + "cluster: {check_quorum: true}\ntimeline: [{at: 2s, crash: followers}]\n"
 		stuck = twoClients + "timeline: [{at: 1s, apply: 1h}, {during: 2s..3s, partition: [[n1], [n2], [n3]]}]\n"
 		lags  = twoClients + "timeline: [{at: 2s, apply: 1h, on: follower}]\n"
+
+		lateTransfer = "timeline: [{at: 0s, timeout: n1}, {at: 2s, snapshot: n1}, {at: 2s, join: n4},\n" +
+			"  {at: 2s, network: {bandwidth: 100B/s, to: n4}}]"
 	)
 	for text, incomplete := range map[string]bool{
 		lost + "expect: {by: 1900ms, leader: elected}":     true,
@@ -86,6 +89,10 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		lost + "expect: {during: 2s..6s, elections: 0}":                            true,
 		lost + `expect: {during: 3s..6s, rpcs: "< 5000"}`:                          true,
 		lost + `expect: {latency: {max: ">= 1ms"}}`:                                true,
+		lost + `expect: {downtime: ">= 1ms"}`:                                      true,
+		lost + `expect: {failover: ">= 1s"}`:                                       true,
+		lost + `expect: {failover: ">= 2s"}`:                                       false,
+		slowTimeouts + twoClients + lateTransfer:                                   false,
 		"cluster: {election_timeout: 2s..3s}\ntimeline: [{at: 4s, crash: leader}]": false,
 		slowTimeouts + twoClients + "timeline: [{at: 4400ms, crash: leader}]":      false,
 		stuck + `expect: {downtime: "< 2h"}`:                                       true,
@@ -125,7 +132,7 @@ func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
 		{"clients: {count: 1, mix: {get: 100%}}", first + `longest without a read \d+ms; slowest`},
 		{"network: {loss: 100%}", `^no leader in 6s \(seed 1\)$`},
 		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `then longest without a write [23][\d.]*s \(from t=[23].* given up`},
-		{twoClients + "timeline: [{at: 3s, disk: {sync: 1m}}]", `longest without a write [23][\d.]*s \(from t=[23]`},
+		{twoClients + "timeline: [{at: 3s, disk: {sync: 1m}}]", `without a write [23][\d.]*s \([^)]*\); slowest[^;]*(; \d.*)?$`},
 		{"timeline: [{at: 3s, crash: all}]", first + `no leader for 3s of 6s, and none at the end .*n3 ended out of service`},
 		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `; up to \d\d elections`},
 		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `requests refused in all$`},

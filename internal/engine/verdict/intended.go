@@ -54,7 +54,9 @@ func (r *Run) allows(want script.Want, wait availability.OpenWait) bool {
 		if w.Measure == script.Latency {
 			return wait.Service != availability.Replica && r.expectsUnanswered(w)
 		}
-		return demandsOutage(w) && w.Measure != script.FirstLeader
+		// An ordinary failover meets a short lower bound, which therefore says nothing about a long wait.
+		long := demandedOutage(w) >= min(r.longWait(), (wait.To-wait.From)/2) || script.IsLowerBound(w.Count.Op)
+		return long && demandsOutage(w) && w.Measure != script.FirstLeader
 	}
 	return demandsOutage(want)
 }
