@@ -49,11 +49,15 @@ func (n *Node) noteChunk(to raftdef.NodeID, m *raftdef.Message, now time.Duratio
 	}
 }
 
-// heardBy records a message of the node that a leader has received.
+// heardBy records a message of the node that a leader has received. A node that receives nothing still campaigns, so
+// only replies count.
 func (n *Node) heardBy(leader *Node, m *raftdef.Message, now time.Duration) {
+	if m.Term != leader.Seen.Term || m.Kind != raftdef.MsgAppendReply && m.Kind != raftdef.MsgInstallReply {
+		return
+	}
 	n.heardAt = now
-	if int(n.ID) < len(leader.catchUps) && m.Term == leader.Seen.Term && m.Kind == raftdef.MsgAppendReply &&
-		m.AppendReply.Match >= leader.Seen.LastIndex {
+	caughtUp := m.Kind == raftdef.MsgAppendReply && m.AppendReply.Match >= leader.Seen.LastIndex
+	if caughtUp && int(n.ID) < len(leader.catchUps) {
 		leader.catchUps[n.ID] = catchUp{}
 	}
 }
