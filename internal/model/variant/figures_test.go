@@ -156,6 +156,21 @@ func TestShrinkIgnoresMeasurements(t *testing.T) {
 	require.ErrorContains(t, err, "election-safety")
 }
 
+func TestShrinkIgnoresAMeasurementBesideTheFailedCount(t *testing.T) {
+	o := shrink.Options{Run: scenarios.Options{Subject: asOtherRaft().Subject}, Runs: 30}
+	// The election fails the item, and the new leader's first entry is one commit too many for it.
+	o.Run.Script = func(r *scenarios.Run) {
+		r.At(1500*time.Millisecond, func() {
+			leader := r.Watch().Leader()
+			r.World().Crash(leader)
+			r.World().Restart(leader)
+		})
+	}
+	minimal, err := shrink.Shrink(load(t, "3b-fail-agree"), 1, o)
+	require.NoError(t, err)
+	require.Contains(t, minimal.Result.Line(), "expected elections")
+}
+
 func TestMissingPreVoteExcusesNoFinalState(t *testing.T) {
 	for _, feature := range []string{subject.PreVote, subject.CheckQuorum} {
 		o := scenarios.Options{Subject: &subject.Subject{Name: "other", Lacks: []string{feature}}}
