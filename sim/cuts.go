@@ -51,8 +51,8 @@ func (c *cut) group(id raftdef.NodeID) uint8 {
 	return c.groups[id-1]
 }
 
-// Partition blocks all messages between the groups, including those in flight. Unlisted nodes and nodes added later
-// form one more group. A node listed twice belongs to its first group, and unknown nodes are ignored. Clients are
+// Partition drops the messages between the groups that are sent or due while it lasts. Unlisted nodes and nodes added
+// later form one more group. A node listed twice belongs to its first group, and unknown nodes are ignored. Clients are
 // unaffected. Partitions and cuts accumulate.
 func (w *World) Partition(groups [][]raftdef.NodeID) CutID {
 	c := cut{groups: make([]uint8, len(w.nodes))}
@@ -77,8 +77,8 @@ func (w *World) Partition(groups [][]raftdef.NodeID) CutID {
 	return w.net.addCut(&c)
 }
 
-// Cut blocks messages from one node to another, including those in flight. The reverse direction is unaffected. Cuts of
-// one link accumulate.
+// Cut drops the messages from one node to another that are sent or due while it lasts. The reverse direction is
+// unaffected. Cuts of one link accumulate.
 func (w *World) Cut(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to})
 }
@@ -88,8 +88,8 @@ func (w *World) CutSome(from, to raftdef.NodeID, names string) CutID {
 	return w.impede(cut{from: from, to: to, names: names})
 }
 
-// CutClients blocks client traffic, including messages in flight: requests to a node if from is [raftdef.None], and
-// responses from a node if to is.
+// CutClients is like [World.Cut] for client traffic: requests to a node if from is [raftdef.None], and responses from a
+// node if to is.
 func (w *World) CutClients(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to, clients: true})
 }

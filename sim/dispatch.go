@@ -19,7 +19,7 @@ func (w *World) advance(at time.Duration) {
 	w.now = at
 }
 
-// mark is a fault, which happens on the spot: it is part of the event under way.
+// mark adds a fault to the fingerprint and the trace, as a part of the current event.
 func (w *World) mark(e Event) {
 	w.print.event(w.now, word(e.Kind, uint16(e.Node), uint16(e.From), uint32(e.Client)), w.cause)
 	if w.hooks.Trace != nil {
@@ -29,8 +29,8 @@ func (w *World) mark(e Event) {
 	}
 }
 
-// trace begins an event for the hook, numbered and dated. The caller adds what is to be said of it, and has it shown. Nobody else builds
-// an Event for what is common: it is large.
+// trace prepares an event for the Trace hook. The caller fills in its fields and calls [World.show]. An Event is large,
+// so frequent ones share this value.
 //
 //go:noinline
 func (w *World) trace(kind EventKind, cause EventID) *Event {
@@ -38,7 +38,7 @@ func (w *World) trace(kind EventKind, cause EventID) *Event {
 	return &w.traced
 }
 
-// show shows the hook the event that was begun.
+// show passes the prepared event to the Trace hook.
 //
 //go:noinline
 func (w *World) show() {
@@ -46,7 +46,7 @@ func (w *World) show() {
 	w.traced = Event{}
 }
 
-// handle handles what the queue has brought up, which may prove to be no event.
+// handle dispatches the earliest item of the queue. One that is obsolete or held counts as no event.
 func (w *World) handle(e queued) {
 	if len(w.net.cuts) > 0 && e.inFlight() && !w.net.arrive(e) {
 		return

@@ -27,7 +27,8 @@
 //	Synced(t wal.SyncTicket, err error)      // empty if the process has no files
 //	Request(client ClientID, r *kv.Request)  // empty if there are no clients
 //
-// It acts through its [Env]:
+// If it is an [io.Closer], it is closed when it ends. Traces call timers 0 and 1 "election" and "heartbeat", unless it
+// has a method TimerName() string. It acts through its [Env]:
 //
 //	Now() time.Duration                      // the node's own clock
 //	Send(to raftdef.NodeID, m Message)       // a message to oneself or to an unknown node is dropped
@@ -44,7 +45,7 @@
 //
 //	Name() string                            // for traces and selective faults
 //	Size() int                               // in bytes, for the bandwidth
-//	Release()                                // called when no copy is left; may be empty
+//	Release()                                // called once per Send, after the last copy; may be empty
 //
 // # Determinism
 //

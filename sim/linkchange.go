@@ -12,8 +12,11 @@ import (
 // the change ends the latency or tail that has delayed them.
 func (w *World) SetLink(from, to raftdef.NodeID, l Link) bool {
 	link := w.net.existingLink(from, to)
+	if link == nil && w.node(from) == nil {
+		return w.reject(fault.Network, from)
+	}
 	if link == nil {
-		return w.reject(fault.Network, min(from, to))
+		return w.reject(fault.Network, to)
 	}
 	e := Event{Kind: EventLink, From: from, Node: to, Link: l}
 	w.mark(e)

@@ -14,7 +14,9 @@ import (
 //	transmit:  loss? ─► bandwidth queue ─► latency and tail ─► reorder or FIFO ─► duplicate?
 //	arrive:    hold? ─► cut? ─► the receiver; a message goes to [World.deliver], which asks [node.admit]
 //
-// To add a link fault, give it a field in [Link], a random stream in [linkPurposes] and a step in transmit.
+// To add a link fault, give it a field in [Link], a random stream in [linkPurposes] and a step in transmit,
+// which send skips for a link with only a latency. If the fault leaves state in [traffic], [network.adapt] must carry
+// that over a change of settings. A timeline's entry counts as tested once [linkSettings.hit] has credited it.
 type network struct {
 	world *World
 	// packets lists every packet, and free is the first of those that await reuse.
@@ -60,7 +62,7 @@ func (net *network) send(p *packet, routable bool) {
 func (net *network) transmit(l *link, p *packet) {
 	w := net.world
 	selects := func(s fault.Selection) bool {
-		return s == fault.Selection{} || p.size > int(s.Above) && net.named(p.message, s.Names)
+		return s == fault.Selection{} || (s.Above == 0 || p.size > int(s.Above)) && net.named(p.message, s.Names)
 	}
 	chance := l.chances(selects)
 	if l.random[forLoss].happens(chance.loss) {

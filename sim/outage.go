@@ -10,8 +10,8 @@ import (
 // This file takes nodes down, pauses them, and brings them back.
 
 // Crash simulates a power failure: the node loses its memory and a random part of its unsynced data. Messages in flight
-// are unaffected, but are dropped if they arrive while it is down. It returns false if the node is already down or does
-// not exist. It cancels a pending restart from [Disk].Crashes.
+// are unaffected, but are dropped if they arrive while it is down. It cancels a pending restart from [Disk].Crashes.
+// It returns false if the node does not exist, or is already down with no such restart pending.
 func (w *World) Crash(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.boots == 0 && n.state == down {

@@ -5,7 +5,9 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// This file attributes each change that a caller makes to an entry of the fault record.
+// This file attributes each change that a caller makes to an entry of the fault record. A timeline opens the entry
+// itself, and makes its changes within [fault.Record.Apply]; that entry is then "acting". Any other change gets an
+// entry of its own, whose origin says whether it is a fault of a user's Go code or a part of the baseline.
 
 // Faults returns the record of the faults that have been injected into the simulation.
 func (w *World) Faults() *fault.Record { return &w.faults }

@@ -51,6 +51,20 @@ func TestSomeMessagesAreLost(t *testing.T) {
 	}
 }
 
+type emptyNote struct{ note }
+
+func (*emptyNote) Size() int { return 0 }
+
+func TestNameSelectsAnEmptyMessage(t *testing.T) {
+	l := steady(ms)
+	l.Some = sim.Some{Names: "Note", Loss: sim.Certain}
+	s := newStage(t, 2, sim.Config{Seed: 1, Link: l})
+	s.actor(2).received = func(raftdef.NodeID, sim.Message) { t.Error("the message was not lost") }
+	s.actor(1).env.Send(2, &emptyNote{})
+	s.RunUntil(time.Second)
+	require.EqualValues(t, 1, s.Counters().Lost)
+}
+
 // A cut or a hold can be of some messages, what is on its way included.
 func TestSomeMessagesAreKeptBack(t *testing.T) {
 	s := newStage(t, 2, sim.Config{Seed: 1, Link: steady(ms)})

@@ -99,7 +99,7 @@ type Message interface {
 	Name() string
 	// Size returns the approximate wire size in bytes, for statistics and bandwidth limits.
 	Size() int
-	// Release is called once, when no copy of the message is left anywhere. It may do nothing.
+	// Release is called once for each Send, when no copy from that call is left. It may do nothing.
 	Release()
 }
 
