@@ -203,7 +203,7 @@ func (p *Check) CheckRecovery() bool {
 	return e != "" || p.checkService(0)
 }
 
-// CheckRecoveryOf is like checkRecovery, for a group that no Raft message of the other nodes reaches.
+// CheckRecoveryOf is like [Check.CheckRecovery], for a group that no Raft message of the other nodes reaches.
 func (p *Check) CheckRecoveryOf(group []raftdef.NodeID) bool {
 	p.faultsEnded = p.now()
 	p.SelectRunning()

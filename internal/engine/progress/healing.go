@@ -240,7 +240,7 @@ func (p *Check) restartAborted() (restarted bool) {
 	return restarted
 }
 
-// HealForTest is healVoters for a test that has to bring about elections.
+// HealForTest is [Check.HealVoters] for a test that has to bring about elections.
 func (p *Check) HealForTest() bool {
 	if p.easyLatency() > 0 {
 		return p.HealVoters()

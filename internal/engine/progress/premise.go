@@ -110,7 +110,7 @@ func (env *Env) faulty(id raftdef.NodeID) bool {
 	return disk.Failing() || disk.Crashes > 0 || run.Timers(id).Early.Max > 0 || max(drift, -drift) > maxDrift
 }
 
-// linkObstacle is like obstacle, for one link.
+// linkObstacle is like [Quorum.Obstacle], for one link.
 func (env *Env) linkObstacle(from, to raftdef.NodeID) Exemption {
 	switch w := env.Play.World; {
 	case from == to:
@@ -122,7 +122,7 @@ func (env *Env) linkObstacle(from, to raftdef.NodeID) Exemption {
 	return ""
 }
 
-// ClientObstacle is like obstacle, for a check that includes a new client.
+// ClientObstacle is like [Quorum.Obstacle], for a check that includes a new client.
 func (q *Quorum) ClientObstacle() Exemption { return cmp.Or(q.Obstacle(), q.serviceObstacle()) }
 
 // serviceObstacle returns the reason why healthy nodes may be unable to serve a client, or "".
