@@ -42,3 +42,13 @@ func TestEntriesThatSetTheClusterUpAreNoFaults(t *testing.T) {
 		})
 	}
 }
+
+// Without the partition, the file would fail with any correct Raft.
+func TestLeaderThatDoesNotStepDownKeepsItsFault(t *testing.T) {
+	f := scenariotest.Parse(t, "duration: 3s\ntimeline: [{at: 1ms, timeout: n1}, {at: 1s, partition: [[n1], rest]}]\n"+
+		"expect: {by: 2s, leader: stepped-down, on: n1}")
+	for seed := range uint64(8) {
+		_, err := shrink.Shrink(f, seed+1, shrink.Options{Runs: 30})
+		require.ErrorContains(t, err, "without its faults too", "seed %d", seed+1)
+	}
+}
