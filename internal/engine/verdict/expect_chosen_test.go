@@ -1,6 +1,7 @@
 package verdict_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -75,6 +76,12 @@ func TestChosenNodesOperationsAndMoments(t *testing.T) {
 	plain := runUserFile(t, "duration: 4s\n"+crash)
 	timed := runUserFile(t, "duration: 4s\n"+crash+"expect: {after: a, by: 2s, leader: elected}")
 	require.Equal(t, plain.Fingerprint, timed.Fingerprint)
+}
+
+func TestChosenNodeThatStopsGetsAWarning(t *testing.T) {
+	const text = "duration: 2s\ntimeline: [{at: 1ms, timeout: n1}, {at: 1s, crash: n2}]\nexpect: {candidacies: 0, on: "
+	require.Contains(t, strings.Join(runUserFile(t, text+"n2}").Warnings, "\n"), "nothing about n2 while it is down")
+	require.Empty(t, runUserFile(t, text+"n3}").Warnings)
 }
 
 func TestHealingKeepsTheClustersDiskSpeed(t *testing.T) {

@@ -26,13 +26,14 @@ func (x *expectations) chosen(property string, on *script.Selector) ([]raftdef.N
 }
 
 // requireChosen leaves a property unchecked unless each node under `on` runs at some time in a period. A node that is
-// down or paused meets every upper bound.
+// down or paused meets every upper bound, so one that stops within the period gets a warning.
 func (x *expectations) requireChosen(property string, on *script.Selector, p script.Period) {
 	r := x.r
-	ran := make([]bool, len(r.watch.Nodes())+1)
+	ran, stopped := make([]bool, len(r.watch.Nodes())+1), make([]bool, len(r.watch.Nodes())+1)
 	x.byOrDuring(p.By, p.From, p.To, func() {
 		for _, n := range r.watch.Nodes() {
-			ran[n.ID] = ran[n.ID] || n.Up && !r.play.World.Paused(n.ID)
+			runs := n.Up && !r.play.World.Paused(n.ID)
+			ran[n.ID], stopped[n.ID] = ran[n.ID] || runs, stopped[n.ID] || ran[n.ID] && !runs
 		}
 	})
 	x.by(cmp.Or(script.Deadline{At: p.To}, p.By), func() {
@@ -40,6 +41,8 @@ func (x *expectations) requireChosen(property string, on *script.Selector, p scr
 		for _, id := range nodes {
 			if !ran[id] {
 				r.lacksEvidence(property, id.String()+" was not running"+describeTime(p.By, p.From, p.To))
+			} else if stopped[id] {
+				x.warnf("on: %v shows nothing about %v while it is down or paused", on, id)
 			}
 		}
 	})
