@@ -20,7 +20,7 @@ func TestFailureNamesEntriesWithoutEffect(t *testing.T) {
 		"expect: {during: 1s..2s, elections: 9}"
 	for action, note := range map[string]string{
 		"restart: n2": "line 4: restart: its nodes were not down (to reboot a running node, use crash with for)",
-		"stop: n2":    "line 4: stop: the subject is not a real server",
+		"stop: n2":    "line 4: stop: the subject is not a real server (to take a node down, use crash with for)",
 	} {
 		inFolder(t, map[string]string{"idle.yaml": fmt.Sprintf(text, action)})
 		for _, command := range []string{"run", "run --details --junit out.xml", "replay", "replay --details"} {

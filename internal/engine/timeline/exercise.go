@@ -66,6 +66,9 @@ func (p *Play) RemedyFor(entry int, reason string) string {
 	}
 	switch reason {
 	case e.beyond, e.ignored:
+		if _, stops := e.Action.(script.Stop); stops {
+			return "to take a node down, use crash with for"
+		}
 		return "remove it, or give the subject that ability"
 	case noElection:
 		return "check members.transfer and its handler"
