@@ -1,0 +1,108 @@
+package server
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"raftsim/raft"
+)
+
+// awaitMajority waits until the voters that a change leads to have a running majority. A configuration takes effect
+// when it is appended, so without that majority the cluster would stop, and could not commit a change that undoes it.
+// It returns the configuration that it has checked, or nil if this node does not lead.
+func (s *Server) awaitMajority(ctx context.Context, change *raft.Change) (*raft.Configuration, error) {
+	for absent := ""; ; {
+		v := s.view.get()
+		if v.Role != raft.Leader {
+			return nil, nil
+		}
+		names := s.absentVoters(ctx, v.config, change)
+		if names == "" {
+			return v.config, nil
+		}
+		if absent == "" || ctx.Err() == nil { // the deadline also cuts off the answers of running nodes
+			absent = names
+		}
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-ctx.Done():
+			return nil, status.Errorf(codes.DeadlineExceeded,
+				"nothing was changed, because the new voters have no running majority without %s", absent)
+		}
+	}
+}
+
+// absentVoters names the voters that are missing from a majority after a step of a change, or returns "".
+func (s *Server) absentVoters(ctx context.Context, c *raft.Configuration, change *raft.Change) string {
+	if len(change.Learn)+len(change.Remove) == 0 {
+		return "" // a node becomes a voter only by catching up, which shows that it runs
+	}
+	// The sets follow the rules of [raft.Change]: voters that are replaced stay until the second step.
+	swaps := slices.ContainsFunc(change.Remove, c.Voter) &&
+		slices.ContainsFunc(change.Join, func(id raft.NodeID) bool { return !c.Voter(id) })
+	first := slices.DeleteFunc(slices.Clone(c.Voters), func(m raft.Member) bool {
+		return slices.Contains(change.Learn, m.ID) || !swaps && slices.Contains(change.Remove, m.ID)
+	})
+	second := slices.DeleteFunc(slices.Clone(first), func(m raft.Member) bool {
+		return slices.Contains(change.Remove, m.ID) || m.Swap && !slices.Contains(change.Join, m.ID)
+	})
+	incoming := make(map[raft.NodeID]bool)
+	for _, id := range change.Join {
+		if swaps && !c.Voter(id) {
+			incoming[id] = true
+		}
+	}
+	for _, m := range c.Learners {
+		if m.Swap && !slices.Contains(change.Learn, m.ID) && !slices.Contains(change.Remove, m.ID) {
+			incoming[m.ID] = true
+		}
+	}
+	absent := ""
+	if len(first) < len(c.Voters) {
+		absent = s.absentFrom(ctx, first, 0)
+	}
+	if absent == "" && len(incoming) > 0 {
+		absent = s.absentFrom(ctx, second, len(incoming))
+	}
+	return absent
+}
+
+// absentFrom asks voters whether they run, and returns "" as soon as they form a majority with a number of incoming
+// voters. Otherwise it names those that are down, unreachable or wiped.
+func (s *Server) absentFrom(ctx context.Context, voters []raft.Member, incoming int) string {
+	answers := make(chan raft.NodeID, len(voters))
+	var ids []raft.NodeID
+	for _, m := range voters {
+		ids = append(ids, m.ID)
+		go func() {
+			if s.runs(ctx, m) {
+				answers <- m.ID
+			} else {
+				answers <- raft.None
+			}
+		}()
+	}
+	running := make(map[raft.NodeID]bool)
+	for range voters {
+		if id := <-answers; id != raft.None {
+			running[id] = true
+		}
+		if 2*(len(running)+incoming) > len(voters)+incoming {
+			return ""
+		}
+	}
+	return missing(ids, running)
+}
+
+// runs reports whether a member responds, and still has the data with which it became one.
+func (s *Server) runs(ctx context.Context, m raft.Member) bool {
+	if m.ID == s.cfg.ID {
+		return true
+	}
+	n, err := s.statusOf(ctx, m.ID)
+	return err == nil && raft.Incarnation(n.Incarnation) == m.Incarnation
+}

@@ -1,0 +1,129 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/raft/raftpb"
+)
+
+func idsOf(nodes ...*running) (ids []uint64) {
+	for _, n := range nodes {
+		ids = append(ids, uint64(n.cfg.ID))
+	}
+	return ids
+}
+
+// unstarted returns new nodes that never run.
+func unstarted(ids ...uint64) (list []*raftpb.Newcomer) {
+	for _, id := range ids {
+		list = append(list, &raftpb.Newcomer{Id: id, Address: "127.0.0.1:1"})
+	}
+	return list
+}
+
+func changeMembers(ctx context.Context, leader *running, r *raftpb.ChangeMembersRequest) error {
+	_, err := adminService{s: leader.Server}.ChangeMembers(ctx, r)
+	return err
+}
+
+// requireMissing checks that a change waits for a node and changes nothing.
+func requireMissing(t *testing.T, leader, absent *running, r *raftpb.ChangeMembersRequest) {
+	t.Helper()
+	before := leader.view.get().config
+	want := fmt.Sprintf("the new voters have no running majority without %v", absent.cfg.ID)
+	eventually(t, want, func() bool { // on a busy machine, a running node may miss the deadline too
+		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+		defer cancel()
+		err := changeMembers(ctx, leader, r)
+		require.Error(t, err, r)
+		require.Equal(t, before, leader.view.get().config, r)
+		return reason(err) == "nothing was changed, because "+want
+	})
+}
+
+func TestChangeNeedsARunningMajority(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader := leaderOf(t, nodes...)
+	up, down := others(nodes, leader)[0], others(nodes, leader)[1]
+	down.end()
+	for _, r := range []*raftpb.ChangeMembersRequest{
+		{Remove: idsOf(up)},
+		{Remove: idsOf(leader)},
+		{Remove: idsOf(leader, up)},
+		{Learn: []*raftpb.Newcomer{{Id: uint64(up.cfg.ID)}}},
+		{Add: unstarted(4), Remove: idsOf(leader, up)},
+		{Add: []*raftpb.Newcomer{{Id: uint64(leader.cfg.ID)}}, Remove: idsOf(up)},
+	} {
+		requireMissing(t, leader, down, r)
+	}
+
+	swap := &raftpb.ChangeMembersRequest{Add: unstarted(4, 5), Remove: idsOf(leader, up)}
+	require.NoError(t, changeMembers(within(t), leader, swap))
+	requireMissing(t, leader, down, &raftpb.ChangeMembersRequest{Remove: []uint64{5}})
+	requireMissing(t, leader, down, &raftpb.ChangeMembersRequest{Learn: unstarted(5)})
+	requireMissing(t, leader, down, &raftpb.ChangeMembersRequest{Remove: idsOf(up)})
+	require.NoError(t, changeMembers(within(t), leader, &raftpb.ChangeMembersRequest{Remove: []uint64{4, 5}}))
+
+	require.NoError(t, changeMembers(within(t), leader, &raftpb.ChangeMembersRequest{Remove: idsOf(down)}))
+	require.NoError(t, clientOf(t, leader).Session().Put(within(t), "key", "value"))
+}
+
+func TestWipedVoterIsMissingFromAMajority(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
+	agree(t, nodes...)
+	leader := leaderOf(t, nodes...)
+	up, wiped := others(nodes, leader)[0], others(nodes, leader)[1]
+	wiped.end()
+	require.NoError(t, os.RemoveAll(wiped.cfg.Data))
+	wiped = run(t, wiped.cfg)
+	eventually(t, "the wiped node responds", func() bool {
+		n, err := leader.statusOf(t.Context(), wiped.cfg.ID)
+		return err == nil && n.Incarnation != 0
+	})
+	requireMissing(t, leader, wiped, &raftpb.ChangeMembersRequest{Remove: idsOf(up)})
+}
+
+func TestChangeStartsOnceItsMajorityRuns(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader := leaderOf(t, nodes...)
+	up, down := others(nodes, leader)[0], others(nodes, leader)[1]
+	down.end()
+	r := &raftpb.ChangeMembersRequest{Remove: idsOf(up)}
+	done := make(chan error, 1)
+	go func() { done <- changeMembers(within(t), leader, r) }()
+	requireMissing(t, leader, down, r)
+	down.cfg.Timeouts = raft.Timeouts{ElectionMin: time.Hour, ElectionMax: time.Hour, Heartbeat: time.Second}
+	run(t, down.cfg)
+	require.NoError(t, <-done)
+	require.False(t, leader.view.get().config.Member(up.cfg.ID))
+}
+
+// Either removal leaves a running majority, but both together do not.
+func TestConcurrentChangesKeepAMajority(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 4, nil)
+	leader := leaderOf(t, nodes...)
+	followers := others(nodes, leader)
+	followers[2].end()
+	ctx, cancel := context.WithCancel(within(t))
+	defer cancel()
+	done := make(chan error, 2)
+	for _, n := range followers[:2] {
+		go func() { done <- changeMembers(ctx, leader, &raftpb.ChangeMembersRequest{Remove: idsOf(n)}) }()
+	}
+	require.NoError(t, <-done)
+	time.AfterFunc(time.Second, cancel)
+	require.Error(t, <-done)
+	require.Len(t, leader.view.get().config.Voters, 3)
+}
