@@ -11,6 +11,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
 	"raftsim/raft/server"
+	"raftsim/raft/server/client"
 )
 
 func transferCommand(s streams) *cobra.Command {
@@ -35,9 +36,13 @@ voter with the most complete log.`,
 					return usageError{err}
 				}
 			}
-			return f.any(cmd.Context(), func(ctx context.Context, conn *grpc.ClientConn) error {
-				r, err := raftpb.NewAdminClient(conn).Transfer(ctx, &raftpb.TransferRequest{To: uint64(to)})
-				if err != nil {
+			return f.with(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				var r *raftpb.TransferReply
+				transfer := func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+					r, err = raftpb.NewAdminClient(conn).Transfer(ctx, &raftpb.TransferRequest{To: uint64(to)})
+					return err
+				}
+				if err := retry(ctx, c, func() bool { return false }, transfer); err != nil { // repeating it is harmless
 					return err
 				}
 				leader := raft.NodeID(r.Leader)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -88,6 +89,39 @@ func (f *clientFlags) with(ctx context.Context, do func(context.Context, *client
 // any has one of the nodes do something.
 func (f *clientFlags) any(ctx context.Context, do func(context.Context, *grpc.ClientConn) error) error {
 	return f.with(ctx, func(ctx context.Context, c *client.Client) error { return c.Any(ctx, do) })
+}
+
+// retry is like [client.Client.Any], but starts again until the deadline while no node can serve the call, as during an
+// election. It does not start again once begun reports that a call may have had an effect.
+func retry(
+	ctx context.Context, c *client.Client, begun func() bool, call func(context.Context, *grpc.ClientConn) error,
+) error {
+	// A call that the deadline cuts off has an unknown outcome, so none is repeated just before it.
+	deadline, _ := ctx.Deadline()
+	lastStart := deadline.Add(-min(time.Second, time.Until(deadline)/4))
+	temporary := func(err error) bool {
+		return status.Code(err) == codes.Unavailable || status.Code(err) == codes.DeadlineExceeded
+	}
+	var answer error // from the latest node that responded
+	for {
+		err := c.Any(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+			if answer != nil && time.Now().After(lastStart) {
+				return answer
+			}
+			err := call(ctx, conn)
+			if temporary(err) && time.Now().Before(deadline) {
+				answer = err
+			}
+			return err
+		})
+		if !temporary(err) || begun() {
+			return err
+		}
+		if time.Now().After(lastStart) {
+			return status.Error(codes.DeadlineExceeded, client.Plain(status.Convert(cmp.Or(answer, err)).Message()))
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
 }
 
 // plainError is an error in the words of whoever answered, and of this program when nobody did.

@@ -30,7 +30,7 @@ func (s *Server) confirmMembers(ctx context.Context, term raft.Term) error {
 		req: kv.Request{Session: math.MaxUint64, Seq: 1, Op: kv.Get, Key: "\x00"}, internal: true,
 	})
 	if err != nil {
-		return err
+		return unconfirmed
 	}
 	// A follower also serves reads, and the view may not show a new term yet.
 	var after raft.Term

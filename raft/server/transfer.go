@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -16,8 +17,8 @@ func (a adminService) Transfer(ctx context.Context, r *raftpb.TransferRequest) (
 	ctx, cancel := context.WithTimeout(ctx, adminPatience)
 	defer cancel()
 	to := raft.NodeID(r.GetTo())
-	if v := a.s.view.get(); v.booted && v.Role != raft.Leader {
-		conn, err := a.s.leaderConn(r.GetForwarded())
+	if a.s.view.get().Role != raft.Leader {
+		conn, err := a.s.leaderConn(ctx, r.GetForwarded())
 		if err != nil {
 			return nil, err
 		}
@@ -54,6 +55,9 @@ func (s *Server) handOver(ctx context.Context, to raft.NodeID) (state, error) {
 		err = s.loop.replica.TransferLeadership(to)
 	}); e != nil {
 		return state{}, e
+	}
+	if errors.Is(err, raft.ErrNotLeader) {
+		return state{}, status.Error(codes.Unavailable, told(err))
 	}
 	if err != nil {
 		return s.view.get(), status.Error(codes.FailedPrecondition, told(err))

@@ -21,11 +21,12 @@ import (
 
 const staleMembers = "testdata/regressions/stale-members"
 
+// The short timeouts end before the partition does.
 const staleMembersActions = `actions:
   add: [{command: [raftd, member, add, "n9={ip}:7109", --learner]}]
   demote: [{command: [raftd, member, demote, n1], accept: 'n1\tlearner'}]
-  promote: [{command: [raftd, member, promote, n1]}]
-  remove: [{command: [raftd, member, remove, n9]}]
+  promote: [{command: [raftd, member, promote, n1, --timeout=2s]}]
+  remove: [{command: [raftd, member, remove, n9, --timeout=4s]}]
 `
 
 func TestRaftdConfirmsItsMembers(t *testing.T) {
@@ -45,7 +46,7 @@ func TestRaftdConfirmsItsMembers(t *testing.T) {
 
 	outcomes := runStaleMembers(t, nil)
 	require.Regexp(t, "promote: .*n1 cannot confirm that it is still the leader", outcomes)
-	require.Regexp(t, "remove: .*n1 cannot confirm that it is still the leader", outcomes)
+	require.Regexp(t, "remove: .*timed out", outcomes)
 
 	outcomes = runStaleMembers(t, mutated)
 	require.Contains(t, outcomes, "promote: done")

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
@@ -174,7 +175,8 @@ func (c *Client) slowToConnect(ctx context.Context, address string, conn *grpc.C
 }
 
 // Any calls f for each node in turn, starting with the current one, until f succeeds or returns an error other than a
-// connection failure. Nodes that are slow to connect come last. It returns the last error.
+// connection failure. Nodes that are slow to connect come last. It returns the last error, and prefers the error of a
+// node that responded.
 func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc.ClientConn) error) error {
 	if err := c.chooseCluster(ctx); err != nil {
 		return err
@@ -183,6 +185,7 @@ func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc
 	list := append([]string{c.at}, c.cfg.Endpoints...)
 	c.mu.Unlock()
 	var last error
+	responded := false
 	for k, firstPass := 0, len(list); k < len(list); k++ {
 		address := list[k]
 		if k < firstPass && slices.Contains(list[:k], address) {
@@ -198,16 +201,25 @@ func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc
 		}
 		verified, err := c.verify(ctx, conn)
 		if err == nil {
-			err = f(verified, conn)
-		} else if k >= firstPass && last != nil {
+			responded, err = true, f(verified, conn)
+		} else if responded || k >= firstPass && last != nil {
 			continue // a dead node must not hide the error of a node that responded
 		}
 		if last = err; last == nil || !unreachable(last) || ctx.Err() != nil {
 			return last
 		}
-		last = fmt.Errorf("%s: %s", address, Plain(status.Convert(last).Message()))
+		last = unavailableError(address + ": " + Plain(status.Convert(last).Message()))
 	}
 	return last
+}
+
+// unavailableError has gRPC's code for an error that a later attempt may not meet, without gRPC's prefix in its text.
+type unavailableError string
+
+func (e unavailableError) Error() string { return string(e) }
+
+func (e unavailableError) GRPCStatus() *status.Status {
+	return status.New(codes.Unavailable, string(e))
 }
 
 // current returns the stream to the node at hand, and whether requests are to be passed on by it.
