@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"raftsim/raft/raftpb"
+	"raftsim/raft/server/internal/dial"
 )
 
 // Config configures a client.
@@ -147,14 +148,14 @@ func (c *Client) dial(address string) (*grpc.ClientConn, error) {
 	if c.cfg.TLS != nil {
 		creds = credentials.NewTLS(c.cfg.TLS)
 	}
-	proxy := grpc.WithNoProxy()
-	if c.cfg.Proxy {
-		proxy = grpc.EmptyDialOption{}
+	dialer, timeout := dial.WithTCPTimeout(connectTimeout), dial.Timeout(address, connectTimeout)
+	if c.cfg.Proxy { // gRPC uses the proxy only with its own dialer
+		dialer, timeout = grpc.EmptyDialOption{}, connectTimeout
 	}
-	conn, err := grpc.NewClient("passthrough:///"+address, proxy,
+	conn, err := grpc.NewClient("passthrough:///"+address, dialer,
 		grpc.WithTransportCredentials(creds), grpc.WithDisableServiceConfig(),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTime, PermitWithoutStream: true}),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickBackoff, MinConnectTimeout: connectTimeout}),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: quickBackoff, MinConnectTimeout: timeout}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(4<<20), grpc.WithInitialConnWindowSize(4<<20))
 	if err != nil {
