@@ -78,11 +78,11 @@ func (r *release) debian(goarch string, programs []file) error {
 			return err
 		}
 	}
-	text := fmt.Sprintf(control, clihelp.Release, debianArch(goarch), (size+1023)/1024)
+	text := fmt.Sprintf(control, r.packageVersion(), debianArch(goarch), (size+1023)/1024)
 	if err := put("DEBIAN/control", 0o644, []byte(text)); err != nil {
 		return err
 	}
-	at := filepath.Join(r.out, fmt.Sprintf("raftsim_%s_%s.deb", clihelp.Release, debianArch(goarch)))
+	at := filepath.Join(r.out, fmt.Sprintf("raftsim_%s_%s.deb", r.packageVersion(), debianArch(goarch)))
 	cmd := exec.Command("dpkg-deb", "--root-owner-group", "--build", root, at)
 	cmd.Env = append(os.Environ(), fmt.Sprintf("SOURCE_DATE_EPOCH=%d", r.when.Unix()))
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -90,6 +90,12 @@ func (r *release) debian(goarch string, programs []file) error {
 	}
 	fmt.Println(at)
 	return nil
+}
+
+// packageVersion adds the commit's time and name to the release. Debian orders packages by their versions alone, so a
+// later commit would otherwise be no upgrade.
+func (r *release) packageVersion() string {
+	return fmt.Sprintf("%s+%s.%.12s", clihelp.Release, r.when.Format("20060102150405"), r.commit)
 }
 
 // debianArch is what Debian calls a processor.
