@@ -33,6 +33,7 @@ func init() {
 	}
 	flag.Func("setting", "add a setting of the user's program", add)
 	flag.BoolFunc("switch", "add the setting true", add)
+	flag.Var(&currentMode, "mode", "plain or expiring")
 }
 
 // runs reports whether the scenario was run, as it is only in the parent.
@@ -64,17 +65,31 @@ func TestChildGetsTheArguments(t *testing.T) {
 
 var expiring = flag.Bool("expiring", false, "a setting that one test of the user makes for the next")
 
+// mode is a flag.Value of the user's own.
+type mode string
+
+func (m *mode) String() string { return string(*m) }
+
+func (m *mode) Set(s string) error {
+	*m = mode(s)
+	return nil
+}
+
+var currentMode mode
+
 func TestFlagOfUserIsSet(t *testing.T) {
-	if has("opt-in") {
+	if has("opt-in") && currentMode != "" {
+		require.NoError(t, flag.Set("mode", "expiring"))
+	} else if has("opt-in") {
 		require.NoError(t, flag.Set("expiring", "true"))
 	}
 }
 
-func TestFlagOfUserIsRead(t *testing.T) { runs(t, leases(*expiring)) }
+func TestFlagOfUserIsRead(t *testing.T) { runs(t, leases(*expiring || currentMode == "expiring")) }
 
 func TestChildGetsFlagsThatAnEarlierTestHasSet(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, given := range []string{"-switch", "-expiring=false"} {
+	for _, given := range []string{"-switch", "-expiring=false", "-mode=plain"} {
 		out, _ := asUser(t, t.TempDir(), "opt-in", "-test.run=FlagOfUser", given)
 		require.Contains(t, out, clockBug, given)
 	}
