@@ -36,7 +36,7 @@ func init() {
 	flag.Var(&currentMode, "mode", "plain or expiring")
 }
 
-// runs reports whether the scenario was run, as it is only in the parent.
+// runs reports whether the scenario was run, which it is not in most children.
 func runs(t *testing.T, under *subject.Subject) (ran bool) {
 	suite.Scenario(t, scenario, scenarios.Options{Subject: under, Script: func(*scenarios.Run) { ran = true }})
 	return ran
@@ -139,10 +139,6 @@ func TestCloseOfUser(t *testing.T) {
 	}
 	release := func() {
 		open.Add(-1)
-		if !has("encloses") { // a line in the log of an enclosing test would count as harm
-			t.Log("closed")
-		}
-		log.Print("closed")
 		if has("shares") {
 			t.Log(shared.Close())
 		}
@@ -174,6 +170,15 @@ func TestCloseOfUser(t *testing.T) {
 		suite.Scenario(t, scenario, scenarios.Options{Subject: app.Subject()})
 		return
 	}
+	if has("twice") {
+		runs(t, app.Subject())
+	}
+	if has("files") { // the runs read a relative path, and the clean-up removes it
+		require.NoError(t, os.WriteFile("short.yaml", []byte(scenario), 0o600))
+		t.Cleanup(func() { require.NoError(t, os.RemoveAll("short.yaml")) })
+		suite.Scenario(t, "short.yaml", scenarios.Options{Subject: app.Subject()})
+		require.FileExists(t, "short.yaml")
+	}
 	var ran bool
 	if has("encloses") {
 		t.Run("inner", func(t *testing.T) { ran = runs(t, app.Subject()) })
@@ -199,17 +204,16 @@ func TestCloseOfUser(t *testing.T) {
 	}
 }
 
-func TestControlDecidesOnClose(t *testing.T) {
+func TestMachinesAreClosedIfTheTestThenPasses(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for traits, closed := range map[string]bool{
-		"checks": true, "counts": true, "pool": true, "": false, "checks shares": false, "checks objects": false,
-		"checks fatal": false, "checks encloses fatal": false, "checks panics": false, "checks exits": false,
+		"checks": true, "counts": true, "pool": true, "": true, "checks shares": false, "checks objects": false,
+		"checks fatal": true, "checks encloses fatal": true, "checks panics": true, "checks exits": true,
+		"checks twice": true, "checks files": true,
 	} {
-		for _, verbose := range []string{"-test.v=false", "-test.v"} {
-			out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser", verbose)
-			require.Contains(t, out, fmt.Sprint("all closed: ", closed), traits)
-			require.Equal(t, closed || traits == "", code == 0, "%s: %s", traits, out)
-		}
+		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=CloseOfUser")
+		require.Contains(t, out, fmt.Sprint("all closed: ", closed), traits)
+		require.Equal(t, closed, code == 0, "%s: %s", traits, out)
 	}
 }
 
@@ -219,6 +223,9 @@ func TestSharedFileOfUser(t *testing.T) {
 	require.NoError(t, err)
 	app := subject.Application[int64, bool]{Name: "shared", Generate: func(subject.Turn[bool]) int64 { return 1 }}
 	app.New = func() subject.StateMachine[int64, bool] { return &closing{close: func() { t.Log(shared.Close()) }} }
+	if has("checks") { // the machines' Close would satisfy this, and break the hidden code
+		t.Cleanup(func() { require.Error(t, shared.Close()) })
+	}
 	ran := runs(t, app.Subject())
 	if !ran && has("returns") {
 		t.Error("no run")
@@ -230,7 +237,7 @@ func TestSharedFileOfUser(t *testing.T) {
 
 func TestResourcesThatHiddenCodeUsesStayOpen(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, traits := range []string{"", "returns"} {
+	for _, traits := range []string{"", "returns", "returns checks"} {
 		out, code := asUser(t, t.TempDir(), "opt-in "+traits, "-test.run=SharedFileOfUser")
 		require.Zero(t, code, "%s: %s", traits, out)
 	}
@@ -246,7 +253,7 @@ func TestKeptMachinesOfUser(t *testing.T) {
 	var mu sync.Mutex
 	var kept []*closing
 	var closed atomic.Bool
-	t.Cleanup(func() { require.True(t, closed.Load()) }) // so the control suggests that the test needs Close
+	t.Cleanup(func() { require.True(t, closed.Load()) }) // it seems to need raftsim to call Close
 	app := subject.Application[int64, bool]{Name: "kept", Generate: func(subject.Turn[bool]) int64 { return 1 }}
 	app.New = func() subject.StateMachine[int64, bool] {
 		stop := make(chan struct{})

@@ -25,16 +25,12 @@ func (t *Tester) managed(m statemachine.Machine) statemachine.Machine {
 	return m
 }
 
-// leftOpen is about the number of machines that two runs create. A control adds them, to exhaust a pool as runs would.
-const leftOpen = 100
-
 // tryClose returns the harm that a machine's own Close method does, if any. A server calls it once, when it exits, so
 // it may release something that all machines share. A machine that is in use during that call, and one that is created
-// after it, must therefore agree with one that has finished before. A control passes false for closes.
-func (t *Tester) tryClose(steps []step, closes bool) Limit {
-	t.closes, t.defersClose = false, closes
-	beforeRuns := steps == nil
-	if beforeRuns {
+// after it, must therefore agree with one that has finished before.
+func (t *Tester) tryClose(steps []step) Limit {
+	t.closes, t.defersClose = false, true
+	if steps == nil {
 		var cut *Failure
 		steps, cut = t.generate(sample{commands: 200})
 		if cut != nil {
@@ -50,7 +46,7 @@ func (t *Tester) tryClose(steps []step, closes bool) Limit {
 		}
 		snapshot, closed := t.snapshot(&before), t.Spec.New()
 		t.requireLike(&before, &closed, steps, snapshot)
-		phase, t.closes = "once a machine is closed, ", closes
+		phase, t.closes = "once a machine is closed, ", true
 		closed.Close()
 		after := t.Spec.New()
 		t.requireLike(&before, &during, steps, snapshot)
@@ -70,11 +66,6 @@ func (t *Tester) tryClose(steps []step, closes bool) Limit {
 		}
 		restored.Close()
 		last.Close()
-		if beforeRuns && !closes {
-			for range leftOpen {
-				t.Spec.New()
-			}
-		}
 	})
 	if f != nil {
 		return Limit{Reason: phase + statemachine.Abridge(f.Text)}

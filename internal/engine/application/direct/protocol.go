@@ -20,8 +20,6 @@ const (
 	Reference
 	// Replica executes the replica's part of one trial, under a clock that only its waits advance.
 	Replica
-	// Idle creates no machine. Like TryClose without Closes, it is a control for the rest of the user's test.
-	Idle
 )
 
 // Request is the input of a child process.
@@ -95,7 +93,7 @@ func Answer(spec *statemachine.Spec, q Request, host Host) (r Reply) {
 	t.Observe, t.closes, t.queries = host.Observe, q.Closes, q.Queries
 	switch q.Task {
 	case TryClose:
-		r.Limit = t.tryClose(q.Steps, q.Closes)
+		r.Limit = t.tryClose(q.Steps)
 	case Reference:
 		t.host = &host
 		r = t.answerAsReference(q.Steps)
