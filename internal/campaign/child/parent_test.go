@@ -299,7 +299,7 @@ func TestFailureSaysThatCloseWasNotCalled(t *testing.T) {
 	const note = `has a Close method, but it is not called: .*TestMain.*Application\.Close`
 	for traits, failure := range map[string]string{
 		"new-panics": "no-panic/panic", "new-exits": "process-exit", "varies": "runs-differ",
-		"new-panics steps": "New panicked",
+		"new-panics steps": "New panicked", "checks": "Should be zero", "checks steps": "Should be zero",
 	} {
 		out, _ := asUser(t, t.TempDir(), traits, "-test.run=CloseOfUser")
 		require.Contains(t, out, failure, traits)
