@@ -1,6 +1,10 @@
 package verdict
 
-import "fmt"
+import (
+	"fmt"
+
+	"raftsim/internal/model/variant"
+)
 
 // addToCounter implements Count of a node's options. The checks that follow the duration do not count.
 func (r *Run) addToCounter(name string, n uint64) {
@@ -12,5 +16,7 @@ func (r *Run) addToCounter(name string, n uint64) {
 			return
 		}
 	}
-	panic(fmt.Sprintf("the counter %q is not declared; add it to the Counters of the variant", name))
+	if !variant.BuiltInCounts(name) { // a subject may wrap the built-in Raft without repeating its declaration
+		panic(fmt.Sprintf("the counter %q is not declared; add it to the Counters of the variant", name))
+	}
 }

@@ -21,6 +21,7 @@ import (
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
@@ -104,6 +105,22 @@ func TestKnobsAndCountersReachTheNodes(t *testing.T) {
 		}
 		require.Subset(t, chosen, []string{"default", "copies=2"}, name)
 	}
+}
+
+func TestOnlyAnUndeclaredCounterFails(t *testing.T) {
+	declare(t, raftdef.Variant{Counters: []string{"boots"}})
+	count := func(name string) scenarios.Result {
+		boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+			o.Count(name, 1)
+			return replica.New(o)(id, env)
+		}
+		wrapper := &subject.Subject{Name: "wrapper", Boot: boot} // it does not repeat the declaration
+		return parse(t, "cluster: {nodes: 3}").Run(1, scenarios.Options{Subject: wrapper})
+	}
+	require.Equal(t, scenarios.Pass, count("boots").Verdict)
+	require.Contains(t, count("boost").Detail, `the counter "boost" is not declared`)
+	variant.SetBuiltIn(raftdef.Variant{}) // as in the tests that compare whole outputs
+	require.Equal(t, scenarios.Pass, count("boots").Verdict)
 }
 
 const threeOfFour = "cluster: {nodes: 4}, timeline: [{at: 0s, crash: n4}]"
