@@ -118,7 +118,7 @@ func (s *Description) Subject(found Profile, memo capability.Memo) (*subject.Sub
 func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
 		Name: s.file.Name.Text, Version: s.desc.programs.Version(), Boot: s.boot, Plain: s.file.Client.Raftd == nil,
-		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
+		Lacks: []string{subject.LeaseReads, subject.Demotion}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
 		Unjudged: s.file.Waived(), ExactTimers: s.file.ExactTimers,
 	}
