@@ -16,14 +16,7 @@ import (
 // freezing the cluster at a critical event, and the liveness check then has one random quorum recover from that state.
 func Aimed(seed uint64, nodes int) *script.Scenario {
 	w := begin(seed, "fuzz-aimed")
-	w.aimedCluster(nodes)
-	c := &chain{
-		world: w, d: w.roll("chain"),
-		election: w.s.Cluster.ElectionTimeout.Max, roundTrip: 2*w.s.Network.Latency.Max + time.Millisecond,
-	}
-	c.length = c.election + c.upTo(c.election)
-	c.anchor = c.newName()
-	w.add(script.Trigger{Kind: script.At, From: c.length}, script.Await{Name: c.anchor, Nodes: leader})
+	c := w.beginChain(nodes)
 	// Like swarm testing, each run concentrates on a few kinds of situation.
 	themes := [...]theme{one(c.d, allThemes...), one(c.d, allThemes...)}
 	if c.d.chance(15) {
@@ -96,6 +89,19 @@ type chain struct {
 	lingering []int
 	// learners lists the nodes that were asked to join as learners, and not to be promoted.
 	learners []script.Selector
+}
+
+// beginChain configures the cluster, and returns a chain whose target is the first leader.
+func (w *world) beginChain(nodes int) *chain {
+	w.aimedCluster(nodes)
+	c := &chain{
+		world: w, d: w.roll("chain"),
+		election: w.s.Cluster.ElectionTimeout.Max, roundTrip: 2*w.s.Network.Latency.Max + time.Millisecond,
+	}
+	c.length = c.election + c.upTo(c.election)
+	c.anchor = c.newName()
+	w.add(script.Trigger{Kind: script.At, From: c.length}, script.Await{Name: c.anchor, Nodes: leader})
+	return c
 }
 
 // theme is a situation together with the faults and messages that are most likely to matter in it.

@@ -121,6 +121,9 @@ func (f *fitter) fitTimeline() {
 	entries := f.s.Timeline
 	f.s.Timeline = nil
 	for _, e := range entries {
+		if f.reshuffles(e) && !f.under.Has(subject.Demotion) {
+			continue
+		}
 		e.Action = f.weaken(e.Action)
 		if timeout, ok := e.Action.(script.FireTimeout); ok && e.Trigger.After != "" && !f.supports(timeout) {
 			e.Action = script.Transfer{To: timeout.Nodes} // the rest of the chain depends on this election
@@ -144,6 +147,12 @@ func (f *fitter) fitTimeline() {
 	}
 }
 
+// reshuffles reports whether an entry is a change of [reshuffle]. Other generated chains only add new nodes.
+func (f *fitter) reshuffles(e script.Entry) bool {
+	join, ok := e.Action.(script.Join)
+	return ok && f.s.Generator() != "" && e.Trigger.After != "" && !newcomers(join, f.s.Cluster.Nodes)
+}
+
 // keepsSetting reports whether an entry is a lasting setting of the user's, to which no selection of faults applies.
 func (f *fitter) keepsSetting(e script.Entry) bool {
 	if setsOwnTimeouts(e) {
@@ -161,8 +170,9 @@ func withoutAbsent(action script.Action, nodes int) script.Action {
 	absent := func(s script.Selector) bool { return int(s.Node) > nodes }
 	partition.Groups = slices.Clone(partition.Groups)
 	for i := range partition.Groups {
-		if g := &partition.Groups[i]; g.Kind == script.SelList {
-			g.List = slices.DeleteFunc(slices.Clone(g.List), absent)
+		g := &partition.Groups[i]
+		if present := slices.DeleteFunc(slices.Clone(g.List), absent); len(present) > 0 { // or else the entry is dropped
+			g.List = present
 		}
 	}
 	return partition

@@ -31,49 +31,8 @@ func (w *world) members() {
 	if d := w.roll("two lives"); w.s.Cluster.Nodes >= 3 && d.chance(12) {
 		w.twoLives(d)
 	}
-	if d := w.roll("learners"); w.s.Cluster.CheckQuorum && d.chance(10) {
-		w.learners(d)
-	}
 	if d := w.roll("wipe who joins"); d.chance(30) {
 		w.wipeNewcomer(d)
-	}
-	if d := w.roll("swap"); w.s.Cluster.CheckQuorum && d.chance(50) {
-		w.swap(d)
-		if d.chance(40) {
-			w.takeBack(d)
-		}
-	}
-}
-
-// takeBack has who was to come in the place of another not come after all.
-func (w *world) takeBack(d dice) {
-	for _, e := range w.s.Timeline {
-		j, ok := e.Action.(script.Join)
-		if !ok || j.InsteadOf == nil {
-			continue
-		}
-		t := script.Trigger{Kind: script.At, From: min(e.Trigger.From+d.time(time.Millisecond, one(d, 30*time.Millisecond, 300*time.Millisecond)), w.s.Duration)}
-		if w.loss > 0 && d.chance(50) {
-			w.loss--
-			w.add(t, script.Remove{Nodes: j.Nodes})
-		} else {
-			w.add(t, script.Join{Nodes: j.Nodes, Learner: true})
-		}
-		return
-	}
-}
-
-// swap has a node leave for those who join, if any do and there is one to spare.
-func (w *world) swap(d dice) {
-	for i := range w.s.Timeline {
-		j, ok := w.s.Timeline[i].Action.(script.Join)
-		if !ok || j.Learner || w.loss == 0 || !newcomers(j, w.s.Cluster.Nodes) {
-			continue
-		}
-		w.loss--
-		leaves := one(d, script.Selector{Kind: script.SelFollower}, script.Selector{Kind: script.SelLeader}, named(d.between(1, w.s.Cluster.Nodes)))
-		j.InsteadOf = &leaves
-		w.s.Timeline[i].Action = j
 	}
 }
 
@@ -220,22 +179,6 @@ func (w *world) join(d dice) {
 			w.add(d.after(t, w.s.Duration), script.Join{Nodes: n})
 		}
 	}
-}
-
-// learners has new nodes come that only learn, and the leader left alone with them: they are many enough to pass for a majority.
-func (w *world) learners(d dice) {
-	if w.joins() || w.s.Cluster.Nodes < 2 {
-		return
-	}
-	var who []script.Selector
-	for i := range mostJoiners {
-		who = append(who, named(w.s.Cluster.Nodes+1+i))
-	}
-	end := w.s.Duration
-	w.add(script.Trigger{Kind: script.At, From: d.time(end/20, end/5)}, script.Join{Nodes: list(who...), Learner: true})
-	from := d.time(end/3, end/2)
-	w.add(script.Trigger{Kind: script.During, From: from, To: from + d.time(end/5, end/2)},
-		script.Partition{Groups: []script.Selector{list(append(who, script.Selector{Kind: script.SelLeader})...), {Kind: script.SelRest}}})
 }
 
 // joins says whether any node is to join already.

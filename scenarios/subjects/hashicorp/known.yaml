@@ -54,5 +54,8 @@
   code: best-log-removed
   note: Membership changes can block elections
 - check: progress
+  code: best-log-learner
+  note: Membership changes can block elections
+- check: progress
   code: candidate-unknown
   note: Membership changes can block elections
