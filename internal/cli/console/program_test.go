@@ -3,7 +3,6 @@ package console
 import (
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -102,32 +101,6 @@ func TestMainTakesOneSubject(t *testing.T) {
 	require.ErrorContains(t, err, "command.Main takes one subject")
 	_, err = programFor([]*subject.Subject{{Name: "x"}})
 	require.ErrorContains(t, err, "the subject x has no Boot")
-}
-
-func TestWhichVersionsTellOneSourceFromAnother(t *testing.T) {
-	type set = debug.BuildSetting
-	revision := set{Key: "vcs.revision", Value: "97ec5939cbd1"}
-	for _, c := range []struct {
-		version  string
-		settings []set
-		want     bool
-	}{
-		{"v0.1.0", nil, true},
-		{"(devel)", []set{revision, {Key: "vcs.modified", Value: "false"}}, true},
-		{"(devel)", nil, false},
-		{"", nil, false},
-		{"(devel)", []set{revision, {Key: "vcs.modified", Value: "true"}}, false},
-		{"v0.1.1-0.20261128-97ec5939cbd1+dirty", nil, false},
-	} {
-		info := &debug.BuildInfo{Settings: c.settings}
-		info.Main.Version = c.version
-		require.Equal(t, c.want, tells(info), "%q %v", c.version, c.settings)
-	}
-	replaced := &debug.BuildInfo{Main: debug.Module{Version: "v0.0.0-00010101000000-000000000000",
-		Replace: &debug.Module{Path: "../raftsim"}}}
-	require.False(t, tells(replaced), "a folder has no version")
-	replaced.Main.Replace.Version = "v0.1.0"
-	require.True(t, tells(replaced))
 }
 
 func TestSourceEndsWithTheExecutablesSum(t *testing.T) {

@@ -27,6 +27,7 @@ func TestBuildIsNamedAfterItsSource(t *testing.T) {
 		"other version":           {fetched, fetched, nil, " v3.1.0", true},
 		"commit":                  {fetched, fetched, commit, " 0123456789ab", true},
 		"edited commit":           {local, fetched, edited, " 0123456789ab+", false},
+		"edited module":           {debug.Module{Version: "v3.1.0+dirty"}, fetched, nil, " v3.1.0+dirty", false},
 		"pinned":                  {replaced(pinned), fetched, nil, " " + pinned, true},
 		"replaced by a directory": {replaced("(devel)"), fetched, nil, "", false},
 		"pinned dependency":       {local, replaced(pinned), commit, " 0123456789ab", true},
