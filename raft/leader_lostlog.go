@@ -11,8 +11,8 @@ var ErrForgotten = errors.New("raft: the node has lost acknowledged entries: wip
 type logLoss struct {
 	// confirmed is the state "lost log": the member receives only notices, and its replies count for nothing.
 	confirmed bool
-	// round began with the suspicion, or is 0. index was Match then, and term is its term, or 0 if it was compacted.
-	round uint64
+	// fence is set with the suspicion. index was Match then, and term is its term, or 0 if it was compacted.
+	fence fence
 	index Index
 	term  Term
 }
@@ -20,14 +20,14 @@ type logLoss struct {
 // suspectLoss handles the rejection of an acknowledged entry. It may just be older than the acknowledgement, so only a
 // second rejection, of a round that began after both, proves the loss.
 func (f *follower) suspectLoss(v *leaderView, r *AppendReply) error {
-	if f.loss.round == 0 || f.loss.index != f.Match {
-		f.loss = logLoss{round: v.rounds.start(v.now), index: f.Match}
+	if !f.loss.fence.isSet() || f.loss.index != f.Match {
+		f.loss = logLoss{fence: v.rounds.start(v.now), index: f.Match}
 		if f.Match >= v.log.base {
 			f.loss.term = v.log.term(f.Match)
 		}
 		return nil
 	}
-	if r.Round < f.loss.round {
+	if !f.loss.fence.passedBy(r.Round) {
 		return nil
 	}
 	f.loss.confirmed, f.Match = f.Match > 0, 0

@@ -22,6 +22,15 @@ type round struct {
 	startedAt time.Duration
 }
 
+// fence is a round that a leader has started in order to believe only later replies. Any other reply may have been
+// delayed, and describe a state that has long passed. The zero value is not set, and no reply passes it.
+type fence uint64
+
+func (f fence) isSet() bool { return f != 0 }
+
+// passedBy reports whether a reply of the given round answers a message that was sent after the fence was set.
+func (f fence) passedBy(round uint64) bool { return f.isSet() && round >= uint64(f) }
+
 func newRounds(cfg *Config, last uint64) rounds {
 	if cfg.Lease == 0 {
 		return rounds{current: last}
@@ -29,8 +38,8 @@ func newRounds(cfg *Config, last uint64) rounds {
 	return rounds{current: last, limit: min(max(cfg.MaxReads/4, 2), 1024)}
 }
 
-// start begins a round, which the next messages carry, and returns its number.
-func (r *rounds) start(now time.Duration) uint64 {
+// start begins a round, which the next messages carry, and returns it as a fence.
+func (r *rounds) start(now time.Duration) fence {
 	r.current++
 	if r.limit > 0 {
 		if len(r.unconfirmed) == r.limit {
@@ -38,16 +47,16 @@ func (r *rounds) start(now time.Duration) uint64 {
 		}
 		r.unconfirmed = append(r.unconfirmed, round{r.current, now})
 	}
-	return r.current
+	return fence(r.current)
 }
 
 // startBroadcast is like start, but does not wait for other messages. All calls before one Output share a round.
-func (r *rounds) startBroadcast(now time.Duration) uint64 {
+func (r *rounds) startBroadcast(now time.Duration) fence {
 	if !r.broadcast {
 		r.start(now)
 		r.broadcast = true
 	}
-	return r.current
+	return fence(r.current)
 }
 
 func (c *Core) broadcastRound() {
