@@ -22,8 +22,9 @@
 // writes in parallel with its followers and counts itself once its write is durable (dissertation §10.2.1). Appends are
 // pipelined (§10.2.2) up to [Config.MaxInflight] and [Config.MaxInflightBytes], and batched if [Config.Linger] is set.
 // Heartbeats detect lost appends. After a rejection the leader probes with one message at a time, using conflict
-// hints to skip whole terms (§5.3). Beyond a few KiB, it repeats a probe or a snapshot chunk only after the reply to a
-// later heartbeat has shown a loss. It rejects proposals beyond [Config.MaxUncommittedBytes].
+// hints to skip whole terms (§5.3). Only a follower's reply starts a snapshot transfer. The leader repeats a chunk, or
+// a probe of more than a few KiB, only after the reply to a later heartbeat has shown a loss. It rejects proposals
+// beyond [Config.MaxUncommittedBytes].
 //
 // Without [Config.CheckQuorum], an isolated leader stays leader until it sees a higher term, but serves no reads.
 // Without [Config.PreVote], a node that reconnects after a partition deposes the leader.

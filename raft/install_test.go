@@ -25,6 +25,17 @@ func behind(t *testing.T, tune ...func(*raft.Config)) *cluster {
 	return c
 }
 
+// startTransfer gives n1 a reply of n3, and lets n3 acknowledge the first chunk. It returns all chunks, of which the
+// later ones have not arrived. The reply is made up, so that n3 has yet to persist the term.
+func (c *cluster) startTransfer() []*raft.Message {
+	rejection := raft.AppendReply{PrevIndex: 9}
+	c.step(&raft.Message{Kind: raft.MsgAppendReply, From: 3, To: 1, Term: 1, AppendReply: rejection})
+	first := c.one(filter{to: 3, kind: raft.MsgInstallSnapshot})
+	c.step(first)
+	c.deliver(filter{from: 3})
+	return append([]*raft.Message{first}, c.take(filter{to: 3, kind: raft.MsgInstallSnapshot})...)
+}
+
 // beatAll lets the leader's heartbeat pass, and all settle.
 func (c *cluster) beatAll(leader raft.NodeID) {
 	c.now += heartbeat
@@ -34,10 +45,9 @@ func (c *cluster) beatAll(leader raft.NodeID) {
 
 func TestASnapshotComesInChunksAndTakesThePlaceOfTheLog(t *testing.T) {
 	c := behind(t)
-	c.beat(1)
-	chunks := c.take(filter{to: 3, kind: raft.MsgInstallSnapshot})
+	chunks := c.startTransfer()
 	require.Len(t, chunks, 3, "of ten bytes")
-	for _, m := range chunks {
+	for _, m := range chunks[1:] {
 		c.step(m)
 		require.NoError(t, c.refused)
 	}
@@ -66,10 +76,9 @@ func TestASnapshotComesInChunksAndTakesThePlaceOfTheLog(t *testing.T) {
 // A leader sends the last part again and again while a disk is stuck. Its answers do not pile up until that goes on.
 func TestAnswersToASnapshotThatWaitForTheDiskBecomeOne(t *testing.T) {
 	c := behind(t)
-	c.beat(1)
-	chunks := c.take(filter{to: 3, kind: raft.MsgInstallSnapshot})
+	chunks := c.startTransfer()
 	last := *chunks[len(chunks)-1]
-	for _, m := range chunks {
+	for _, m := range chunks[1:] {
 		c.step(m)
 	}
 	c.finishSnapshot(3, 0) // the term is not on the disk yet
@@ -85,25 +94,21 @@ func TestAnswersToASnapshotThatWaitForTheDiskBecomeOne(t *testing.T) {
 
 func TestASnapshotResumesAfterLoss(t *testing.T) {
 	c := behind(t)
-	c.beat(1)
-	chunks := c.take(filter{kind: raft.MsgInstallSnapshot})
-	c.step(chunks[0])
+	chunks := c.startTransfer()
 	c.step(chunks[2])
 	require.ErrorIs(t, c.refused, raft.ErrChunk, "the second is missing")
 	c.step(chunks[0])
 	require.ErrorIs(t, c.refused, raft.ErrChunk, "it is there already")
-	for range 4 {
-		c.now += heartbeat
-		c.deliver(filter{from: 3})
-		c.beat(1)
-		c.deliver(filter{to: 3, kind: raft.MsgAppendEntries})
-	}
-	again := c.take(filter{kind: raft.MsgInstallSnapshot})
-	require.NotEmpty(t, again)
-	require.Equal(t, uint64(4), again[0].Install.Offset, "not from the start")
-	for _, m := range again {
-		c.step(m)
-	}
+	c.persist(3)
+	c.now += heartbeat
+	c.beat(1)
+	c.deliver(filter{to: 3})
+	c.deliver(filter{from: 3})
+	again := c.one(filter{kind: raft.MsgInstallSnapshot})
+	require.Equal(t, uint64(4), again.Install.Offset, "not from the start")
+	c.step(again)
+	c.deliver(filter{from: 3})
+	c.deliver(filter{to: 3})
 	require.Len(t, c.nodes[3].snapshots, 1)
 	c.beatAll(1)
 	require.Equal(t, c.nodes[1].state, c.nodes[3].state)
@@ -137,10 +142,10 @@ func TestALatePartOfAnEarlierSnapshotTakesNothingAway(t *testing.T) {
 // The leader must not wait forever for word that got lost, though it has compacted its log meanwhile.
 func TestALeaderAsksWhatBecameOfASnapshot(t *testing.T) {
 	c := behind(t)
-	c.beat(1)
-	for range 4 {
-		c.deliver(filter{})
+	for _, m := range c.startTransfer()[1:] {
+		c.step(m)
 	}
+	c.deliver(filter{from: 3})
 	require.Len(t, c.nodes[3].snapshots, 1, "all of it is there")
 	c.finishSnapshot(3, 0)
 	c.persist(3)
@@ -212,9 +217,8 @@ func TestAConfigurationComesWithASnapshot(t *testing.T) {
 func TestACandidateThatGetsASnapshotIsAFollower(t *testing.T) {
 	for _, preVote := range []bool{false, true} {
 		c := behind(t, func(cfg *raft.Config) { cfg.PreVote = preVote })
-		c.beat(1)
-		for range 4 {
-			c.deliver(filter{})
+		for _, m := range c.startTransfer()[1:] {
+			c.step(m)
 		}
 		c.persist(3)
 		c.timeout(3)
@@ -321,8 +325,7 @@ func TestALogIsCompactedOnlyUpToWhatIsApplied(t *testing.T) {
 	})
 }
 
-// Whom the log does not reach down to any more is sent the snapshot with the next acknowledgement of anybody, and need not wait for a heartbeat.
-func TestASnapshotIsSentAsSoonAsTheLogIsTooShort(t *testing.T) {
+func TestOnlyTheFollowersOwnReplyStartsASnapshot(t *testing.T) {
 	c := newCluster(t, 3)
 	c.elect(1)
 	c.propose(1, "a")
@@ -337,5 +340,10 @@ func TestASnapshotIsSentAsSoonAsTheLogIsTooShort(t *testing.T) {
 	require.Empty(t, c.take(filter{to: 3}))
 	c.persist(2)
 	c.deliver(filter{from: 2})
+	require.Empty(t, c.take(filter{to: 3}))
+	c.beat(1)
+	c.step(c.one(filter{to: 3, kind: raft.MsgAppendEntries}))
+	c.persist(3)
+	c.deliver(filter{from: 3})
 	require.Equal(t, raft.MsgInstallSnapshot, c.one(filter{to: 3}).Kind)
 }

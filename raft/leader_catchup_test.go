@@ -12,7 +12,7 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 	reply := func(l *link, after time.Duration, r InstallReply) {
 		l.v.now += after
 		l.Heard, r.Index = l.v.now, l.Shipment.Index
-		l.onInstallReply(&l.v, &r)
+		l.installReply(r)
 	}
 	for name, c := range map[string]struct {
 		dead bool
@@ -22,7 +22,7 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 		"in flight":         {then: func(l *link) { l.v.now += stalled - 1 }, want: sent},
 		"silent":            {then: func(l *link) { l.v.now += stalled }, want: all},
 		"dead at the start": {dead: true, then: func(*link) {}, want: all},
-		"returns":           {dead: true, then: func(l *link) { reply(l, stalled, InstallReply{Offset: 1}) }, want: sent},
+		"returns":           {then: func(l *link) { reply(l, stalled, InstallReply{Offset: 1}) }, want: sent},
 		"no progress":       {then: func(l *link) { reply(l, stalled, InstallReply{}) }, want: all},
 		"installed":         {then: func(l *link) { reply(l, stalled, InstallReply{Done: true}) }, want: sent},
 		"entries are gone":  {then: func(l *link) { l.v.log.compact(sent + 1) }, want: all},
@@ -33,6 +33,12 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 			reply(l, 0, InstallReply{Done: true})
 			l.v.now, l.Heard = 2*stalled, 2*stalled
 			l.accept(15, 0)
+		}},
+		"repeats the last byte": {want: all, then: func(l *link) {
+			reply(l, 0, InstallReply{Offset: 20_000})
+			l.answerHeartbeat()
+			l.sends(t, "snapshot 11 at 19999")
+			reply(l, stalled, InstallReply{Offset: 20_000})
 		}},
 		"caught up": {want: all + 1, then: func(l *link) {
 			l.accept(all, 0)
@@ -52,10 +58,10 @@ func TestLeaderRetainsEntriesWhileACatchUpAdvances(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLink(1 << 10)
-			if c.dead {
-				l.v.now++
-			}
 			l.compact()
+			if !c.dead {
+				l.answerHeartbeat()
+			}
 			l.drain()
 			l.write(all - sent).v.log.commit = all
 			c.then(l)

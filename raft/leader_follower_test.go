@@ -41,20 +41,16 @@ func (l *link) write(entries int) *link {
 func (l *link) compact() {
 	l.snapshot = &Snapshot{Index: l.v.log.last, Term: 1, Data: make([]byte, 20_000)}
 	l.v.log.compact(l.v.log.last)
-	l.v.compacted = true
 }
 
 // drain carries out the follower's decisions, and describes the messages.
 func (l *link) drain() (sent []string) {
-	l.v.compacted = false
 	for {
 		switch action, entries, size := l.decide(&l.v, l.v.log.last); action {
 		case sendEntries:
 			last := entries[len(entries)-1].Index
 			sent = append(sent, fmt.Sprintf("%d..%d", entries[0].Index, last))
 			l.sentEntries(l.v.now, last, size)
-		case startSnapshot:
-			l.startSnapshot(&l.v, l.snapshot)
 		case sendChunk:
 			chunk := l.takeChunk(l.v.cfg.MaxChunkBytes)
 			sent = append(sent, fmt.Sprintf("snapshot %d at %d", chunk.Index, chunk.Offset))
@@ -70,11 +66,18 @@ func (l *link) sends(t *testing.T, want ...string) {
 }
 
 func (l *link) accept(match Index, round uint64) (send bool) {
-	if r := (&AppendReply{Success: true, PrevIndex: match, Match: match, Round: round}); l.showsProgress(&l.v, r) {
-		send, _ = l.onAccept(&l.v, r)
-	}
-	return send
+	l.Round = max(l.Round, round)
+	send, _ = l.onAccept(&l.v, &AppendReply{Success: true, PrevIndex: match, Match: match, Round: round})
+	return l.afterReply(&l.v, l.snapshot) || send
 }
+
+func (l *link) installReply(r InstallReply) (send bool) {
+	send, _ = l.onInstallReply(&l.v, &r, l.snapshot)
+	return l.afterReply(&l.v, l.snapshot) || send
+}
+
+// answerHeartbeat passes a heartbeat at index 0, and its reply.
+func (l *link) answerHeartbeat() { l.accept(0, l.heartbeat().Round) }
 
 func (l *link) reject(prev, hint Index, round uint64) error {
 	_, err := l.onReject(&l.v, &AppendReply{PrevIndex: prev, HintIndex: hint, HintTerm: 1, Round: round})
@@ -150,19 +153,58 @@ func TestFollowerRepeatsALargeProbeOnlyAfterALoss(t *testing.T) {
 func TestFollowerFinishesItsSnapshotAndResendsALostChunk(t *testing.T) {
 	l := newLink(1)
 	l.compact()
-	l.sends(t, "snapshot 11 at 0", "snapshot 11 at 10000")
+	l.answerHeartbeat()
+	l.sends(t, "snapshot 11 at 0")
+	early := l.heartbeat()
 	l.write(1).compact()
-	l.onInstallReply(&l.v, &InstallReply{Index: 11, Offset: 10_000})
-	l.heartbeat()
-	check := l.heartbeat()
-	l.sends(t) // the chunk may still be queued
-	l.Round = check.Round
-	l.accept(check.PrevIndex, check.Round)
-	l.heartbeat()
+	l.installReply(InstallReply{Index: 11, Offset: 10_000})
 	l.sends(t, "snapshot 11 at 10000")
-	l.onInstallReply(&l.v, &InstallReply{Index: 11, Done: true})
+	check := l.heartbeat()
+	l.accept(0, early.Round)
+	l.sends(t) // the chunk may still be queued
+	l.accept(0, check.Round)
+	l.sends(t, "snapshot 11 at 10000")
+	l.installReply(InstallReply{Index: 11, Done: true})
 	require.EqualValues(t, 11, l.Match)
-	l.sends(t, "snapshot 12 at 0", "snapshot 12 at 10000")
+	l.sends(t, "snapshot 12 at 0")
+}
+
+func TestFollowerGetsNoSnapshotUntilItReplies(t *testing.T) {
+	l := newLink(1)
+	for range 3 {
+		l.write(1).compact()
+		l.heartbeat()
+		l.sends(t)
+	}
+	l.answerHeartbeat()
+	l.sends(t, "snapshot 14 at 0")
+}
+
+func TestFollowerGetsTheLatestSnapshotAfterARestart(t *testing.T) {
+	l := newLink(1)
+	l.compact()
+	l.answerHeartbeat()
+	l.drain()
+	l.installReply(InstallReply{Index: 11, Offset: 10_000})
+	l.drain()
+	l.write(1).compact()
+	l.installReply(InstallReply{Index: 11})
+	l.sends(t, "snapshot 12 at 0")
+}
+
+func TestFollowerHasFewChunksInFlight(t *testing.T) {
+	for chunkBytes, window := range map[int]int{10_000: chunkWindow, 64: minChunkWindowBytes / 64} {
+		l := newLink(1)
+		l.v.cfg.MaxChunkBytes = chunkBytes
+		l.compact()
+		l.snapshot.Data = make([]byte, 100_000)
+		l.answerHeartbeat()
+		require.Len(t, l.drain(), 1)
+		l.installReply(InstallReply{Index: 11, Offset: uint64(chunkBytes)})
+		require.Len(t, l.drain(), window)
+		l.answerHeartbeat()
+		require.Len(t, l.drain(), 1, "after a loss")
+	}
 }
 
 func TestFollowerHasLostItsLogOnlyAfterAFreshRejection(t *testing.T) {
@@ -191,14 +233,15 @@ func TestFollowerTransitionsKeepTheInvariants(t *testing.T) {
 				send = l.accept(index, l.Round)
 			case 1:
 				send, err = l.onReject(&l.v, &AppendReply{PrevIndex: index, HintIndex: index - 2, HintTerm: 1, Round: l.Round})
+				send = l.afterReply(&l.v, l.snapshot) || send
 			case 2:
-				send, _ = l.onInstallReply(&l.v,
-					&InstallReply{Index: l.Shipment.Index, Offset: 10_000 * r.Uint64N(3), Done: r.IntN(3) == 0})
+				offset, done := 10_000*r.Uint64N(3), r.IntN(3) == 0
+				send = l.installReply(InstallReply{Index: l.Shipment.Index, Offset: offset, Done: done})
 			case 3:
 				l.compact()
 				fallthrough
 			default:
-				send, _ = l.onHeartbeat(&l.v, l.v.log.last)
+				send = l.onHeartbeat(&l.v, l.v.log.last)
 			}
 			if l.Match >= l.Next || l.Match < match && err == nil || !send && l.drain() != nil {
 				t.Fatalf("seed %d, step %d: send is %t, Match was %d: %+v", seed, step, send, match, l.Progress)

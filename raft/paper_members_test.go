@@ -338,7 +338,7 @@ func TestPaper7_PartsOfASnapshotAreAnsweredOneByOne(t *testing.T) {
 	s := play(t, lagging+`deliver to=n3 first=1`)
 	require.Equal(t, uint64(2), s.only(raft.MsgInstallReply, 3, 1).InstallReply.Offset)
 	require.False(t, s.only(raft.MsgInstallReply, 3, 1).InstallReply.Done)
-	s.play(`keep from=n3
+	s.play(`deliver to=n1
 		deliver to=n3`)
 	for _, m := range s.sent(raft.MsgInstallReply, 3, 1) {
 		require.False(t, m.InstallReply.Done, "not before it is on the disk")
