@@ -150,6 +150,25 @@ func TestFollowerRepeatsALargeProbeOnlyAfterALoss(t *testing.T) {
 	l.sends(t, "11..11")
 }
 
+func TestFollowerKeepsItsHeartbeatsWhileTheLeaderCommits(t *testing.T) {
+	for name, commit := range map[string]func(*log){
+		"busy": func(l *log) { l.commit++ },
+		"idle": func(l *log) { l.commit = l.last },
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLink(cheapResend).write(1)
+			l.sends(t, "11..12")
+			for range 2 * maxProbeLosses {
+				check := l.heartbeat()
+				l.sends(t)
+				commit(l.v.log)
+				require.NoError(t, l.reject(check.PrevIndex, 10, check.Round))
+				l.sends(t, "11..11") // smaller than the first probe
+			}
+		})
+	}
+}
+
 func TestFollowerFinishesItsSnapshotAndResendsALostChunk(t *testing.T) {
 	l := newLink(1)
 	l.compact()
