@@ -110,8 +110,11 @@ func search(t *testing.T, c *mutation.Checkout, m *mutation.Mutant) mutation.Cat
 		Checkout: c, Worlds: append(worlds, scenarios.ShippedIn(regressions)...), Hunts: 1, Seeds: 30,
 		Drawn: generators, DrawnSeeds: 10_000,
 	}
-	if own, err := scenarios.Load("testdata/" + m.Name + ".yaml"); err == nil {
-		h.Worlds, h.Seeds = []scenarios.File{own}, mutation.SeedsPerHunt
+	for _, dir := range []string{"testdata/", "../../../scenarios/testdata/rare/"} {
+		if own, err := scenarios.Load(dir + m.Name + ".yaml"); err == nil {
+			h.Worlds, h.Seeds = []scenarios.File{own}, mutation.SeedsPerHunt
+			break
+		}
 	}
 	var catch mutation.Catch
 	h.Each = func(_ *mutation.Mutant, _ int, c *mutation.Catch) { catch = *c }

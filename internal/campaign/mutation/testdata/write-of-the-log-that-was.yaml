@@ -1,28 +1,22 @@
-# A leader that is cut off writes more than the others commit meanwhile. When it is back, it gets a snapshot in place of all that,
-# amid elections and with a slow disk: a write that began before then ends after.
+# The deposed n1 has a long log, and is syncing a new term when a snapshot replaces that log. The sync ends afterwards,
+# and must not count for entries that the new log lacks.
 name: write-of-the-log-that-was
-duration: 1500ms
-cluster:
-  election_timeout: 20ms..40ms
-  heartbeat: 5ms
-  snapshot_every: 5
+duration: 2s
+cluster: {nodes: 3, election_timeout: 10s, heartbeat: 20ms, snapshot_every: 1000, snapshot_keep: 1}
 network: {latency: 1ms}
-clients:
-  count: 10
-  rate: 20/s
-  mix: {put: 100%}
-  timeout: 400ms
+clients: {count: 1, rate: 1/s, mix: {put: 100%}, timeout: 5s}
 timeline:
-  - during: 500ms..1s
-    partition: [[leader], rest]
-  - at: 505ms
-    burst: {requests: 300, within: 300ms}
-  - at: 500ms
-    disk: {sync: 1ms..50ms}
-  - repeat: 10
-    every: 10ms
-    timeline:
-      - at: 1010ms
-        timeout: followers
+  - {at: 10ms, timeout: n1}
+  - {during: 100ms..1s, partition: [[n1], rest]}
+  - {at: 200ms, burst: 60}
+  - {at: 500ms, timeout: n2}
+  - {at: 600ms, timeout: n3}
+  - {at: 700ms, timeout: n2}
+  - {at: 800ms, snapshot: [n2, n3]}
+  - {at: 1s, disk: {sync: 50ms, order: any}, on: n1}
+  - {at: 1s, await: {name: received, event: snapshot-received, nodes: n1}}
+  - {after: received, delay: 70ms, for: 10ms, disk: {sync: 500ms}, on: n1}
+  - {after: received, delay: 70ms, for: 700ms, cut: {from: all, to: n1, messages: [AppendEntries]}}
+  - {after: received, delay: 70ms, timeout: n3}
 expect:
   - always: safety
