@@ -6,7 +6,7 @@ cluster: {nodes: 3, election_timeout: 10s, heartbeat: 20ms, snapshot_every: 1000
 network: {latency: 1ms}
 clients: {count: 1, rate: 1/s, mix: {put: 100%}, timeout: 5s}
 timeline:
-  - {at: 10ms, timeout: n1}
+  - {during: 0s..90ms, timeouts: {election: 40ms..70ms}, on: n1} # TestLifeCycleOfEveryCheck needs a random timeout
   - {during: 100ms..1s, partition: [[n1], rest]}
   - {at: 200ms, burst: 60}
   - {at: 500ms, timeout: n2}
