@@ -211,18 +211,24 @@ func TestFollowerGetsTheLatestSnapshotAfterARestart(t *testing.T) {
 	l.sends(t, "snapshot 12 at 0")
 }
 
-func TestFollowerHasFewChunksInFlight(t *testing.T) {
+func TestFollowerHasFewChunksInFlightAfterALoss(t *testing.T) {
 	for chunkBytes, window := range map[int]int{10_000: chunkWindow, 64: minChunkWindowBytes / 64} {
 		l := newLink(1)
 		l.v.cfg.MaxChunkBytes = chunkBytes
 		l.compact()
-		l.snapshot.Data = make([]byte, 100_000)
+		l.v.cfg.MaxInflightBytes = 300 * chunkBytes
+		l.snapshot.Data = make([]byte, 1000*chunkBytes)
+		acknowledge := func(chunks int) int {
+			l.installReply(InstallReply{Index: 11, Offset: uint64(chunks * chunkBytes)})
+			return len(l.drain())
+		}
 		l.answerHeartbeat()
 		require.Len(t, l.drain(), 1)
-		l.installReply(InstallReply{Index: 11, Offset: uint64(chunkBytes)})
-		require.Len(t, l.drain(), window)
+		require.Equal(t, 300, acknowledge(1))
 		l.answerHeartbeat()
 		require.Len(t, l.drain(), 1, "after a loss")
+		require.Equal(t, window+1, acknowledge(2))
+		require.Equal(t, window+160/windowGrowth, acknowledge(161))
 	}
 }
 

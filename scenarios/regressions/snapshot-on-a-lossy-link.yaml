@@ -3,11 +3,11 @@
 # Source: a fixed bug in the built-in Raft. snapshot-on-a-lossy-link.mutant reverts the fix and makes this scenario
 # fail.
 #
-# n4 needs a snapshot of about 200 chunks, and its link loses one message in twenty. The bug: the leader queued the
-# whole snapshot, so each lost chunk wasted all that followed it.
+# n4 needs a snapshot of about 200 chunks, and its link loses one message in twenty. The bug: after each loss the
+# leader queued the rest of the snapshot again, so every lost chunk wasted all that followed it.
 name: snapshot-on-a-lossy-link
-about: A lost snapshot chunk wastes only a few others.
-duration: 7s
+about: After the first, a lost snapshot chunk wastes only a few others.
+duration: 10s
 seeds: 1..200
 cluster: {nodes: 3, election_timeout: 3s..6s, heartbeat: 50ms, pre_vote: true, snapshot_chunk: 2KiB}
 network: {latency: 1ms..3ms}
@@ -20,5 +20,5 @@ timeline:
   - {at: 1s, join: n4}
 expect:
   - always: safety
-  - {by: 7s, members: [n1, n2, n3, n4], subject: raftsim}
+  - {by: 10s, members: [n1, n2, n3, n4], subject: raftsim}
   - sometimes: [snapshot-installed]
