@@ -145,6 +145,7 @@ func (l *loop) handlePart() {
 			for i := range e.messages {
 				m := &e.messages[i]
 				l.s.metrics.received(m)
+				l.recordReply(m)
 				l.receive(m)
 				l.look()
 			}

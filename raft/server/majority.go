@@ -98,11 +98,24 @@ func (s *Server) absentFrom(ctx context.Context, voters []raft.Member, incoming 
 	return missing(ids, running)
 }
 
-// runs reports whether a member responds, and still has the data with which it became one.
+// runs reports whether a member responds, and still has the data with which it became one. Its status is not enough,
+// because Raft's replies use a connection that the member must open itself.
 func (s *Server) runs(ctx context.Context, m raft.Member) bool {
 	if m.ID == s.cfg.ID {
 		return true
 	}
 	n, err := s.statusOf(ctx, m.ID)
-	return err == nil && raft.Incarnation(n.Incarnation) == m.Incarnation
+	return err == nil && raft.Incarnation(n.Incarnation) == m.Incarnation && s.peer(m.ID).repliedRecently()
+}
+
+// recordReply records that a follower has replied, if m is such a reply.
+func (l *loop) recordReply(m *raft.Message) {
+	if p := l.peers[m.From]; p != nil && (m.Kind == raft.MsgAppendReply || m.Kind == raft.MsgInstallReply) {
+		p.replyExpiry.Store(int64(l.now + l.s.peerTimeout()))
+	}
+}
+
+// repliedRecently reports whether the node has replied as a follower within [Server.peerTimeout].
+func (p *peer) repliedRecently() bool {
+	return time.Since(p.s.loop.began) < time.Duration(p.replyExpiry.Load())
 }

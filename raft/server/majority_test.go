@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -74,6 +75,32 @@ func TestChangeNeedsARunningMajority(t *testing.T) {
 
 	require.NoError(t, changeMembers(within(t), leader, &raftpb.ChangeMembersRequest{Remove: idsOf(down)}))
 	require.NoError(t, clientOf(t, leader).Session().Put(within(t), "key", "value"))
+}
+
+// isolate keeps a node from connecting to another until heal is called. The opposite direction still works.
+func isolate(t *testing.T, from, to *running) (heal func()) {
+	t.Helper()
+	p := from.peer(to.cfg.ID)
+	eventually(t, "the node connects", p.connected.Load)
+	p.dialing.Lock()
+	heal = sync.OnceFunc(p.dialing.Unlock)
+	t.Cleanup(heal)
+	require.NoError(t, p.conn.Swap(nil).Close())
+	return heal
+}
+
+func TestVoterThatCannotReplyIsMissingFromAMajority(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader := leaderOf(t, nodes...)
+	up, mute := others(nodes, leader)[0], others(nodes, leader)[1]
+	heal := isolate(t, mute, leader)
+	require.NoError(t, clientOf(t, leader).Session().Put(within(t), "key", "value")) // outlasts replies in flight
+	eventually(t, "the last reply is old", func() bool { return !leader.peer(mute.cfg.ID).repliedRecently() })
+	r := &raftpb.ChangeMembersRequest{Remove: idsOf(up)}
+	requireMissing(t, leader, mute, r)
+	heal()
+	require.NoError(t, changeMembers(within(t), leader, r))
 }
 
 func TestWipedVoterIsMissingFromAMajority(t *testing.T) {
