@@ -14,13 +14,15 @@ import (
 // awaitMajority waits until the voters that a change leads to have a running majority. A configuration takes effect
 // when it is appended, so without that majority the cluster would stop, and could not commit a change that undoes it.
 // It returns the configuration that it has checked, or nil if this node does not lead.
-func (s *Server) awaitMajority(ctx context.Context, change *raft.Change) (*raft.Configuration, error) {
+func (s *Server) awaitMajority(
+	ctx context.Context, change *raft.Change, running map[raft.NodeID]raft.Incarnation,
+) (*raft.Configuration, error) {
 	for absent := ""; ; {
 		v := s.view.get()
 		if v.Role != raft.Leader {
 			return nil, nil
 		}
-		names := s.absentVoters(ctx, v.config, change)
+		names := s.absentVoters(ctx, v.config, change, rejoining(v.config, change, running))
 		if names == "" {
 			return v.config, nil
 		}
@@ -36,23 +38,37 @@ func (s *Server) awaitMajority(ctx context.Context, change *raft.Change) (*raft.
 	}
 }
 
+// rejoining returns the wiped voters that a change adds back, given the incarnations that are running.
+func rejoining(c *raft.Configuration, change *raft.Change, running map[raft.NodeID]raft.Incarnation) []raft.NodeID {
+	var ids []raft.NodeID
+	for _, m := range c.Voters {
+		wiped := running[m.ID] != 0 && running[m.ID] != m.Incarnation
+		if wiped && slices.Contains(change.Join, m.ID) && !slices.Contains(change.Remove, m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
 // absentVoters names the voters that are missing from a majority after a step of a change, or returns "".
-func (s *Server) absentVoters(ctx context.Context, c *raft.Configuration, change *raft.Change) string {
+func (s *Server) absentVoters(
+	ctx context.Context, c *raft.Configuration, change *raft.Change, wiped []raft.NodeID,
+) string {
 	if len(change.Learn)+len(change.Remove) == 0 {
 		return "" // a node becomes a voter only by catching up, which shows that it runs
 	}
 	// The sets follow the rules of [raft.Change]: voters that are replaced stay until the second step.
-	swaps := slices.ContainsFunc(change.Remove, c.Voter) &&
-		slices.ContainsFunc(change.Join, func(id raft.NodeID) bool { return !c.Voter(id) })
+	isNew := func(id raft.NodeID) bool { return !c.Voter(id) || slices.Contains(wiped, id) }
+	swaps := slices.ContainsFunc(change.Remove, c.Voter) && slices.ContainsFunc(change.Join, isNew)
 	first := slices.DeleteFunc(slices.Clone(c.Voters), func(m raft.Member) bool {
-		return slices.Contains(change.Learn, m.ID) || !swaps && slices.Contains(change.Remove, m.ID)
+		return isNew(m.ID) || slices.Contains(change.Learn, m.ID) || !swaps && slices.Contains(change.Remove, m.ID)
 	})
 	second := slices.DeleteFunc(slices.Clone(first), func(m raft.Member) bool {
 		return slices.Contains(change.Remove, m.ID) || m.Swap && !slices.Contains(change.Join, m.ID)
 	})
 	incoming := make(map[raft.NodeID]bool)
 	for _, id := range change.Join {
-		if swaps && !c.Voter(id) {
+		if swaps && isNew(id) {
 			incoming[id] = true
 		}
 	}

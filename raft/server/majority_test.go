@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
@@ -103,21 +106,66 @@ func TestVoterThatCannotReplyIsMissingFromAMajority(t *testing.T) {
 	require.NoError(t, changeMembers(within(t), leader, r))
 }
 
-func TestWipedVoterIsMissingFromAMajority(t *testing.T) {
-	t.Parallel()
+// runWithWipedVoter starts three voters, and restarts one follower without its data. It calls whileDown, if set, in
+// between.
+func runWithWipedVoter(t *testing.T, whileDown func(*running, raft.NodeID)) (leader, up, wiped *running) {
+	t.Helper()
 	nodes := runStableCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	agree(t, nodes...)
-	leader := leaderOf(t, nodes...)
-	up, wiped := others(nodes, leader)[0], others(nodes, leader)[1]
+	leader = leaderOf(t, nodes...)
+	up, wiped = others(nodes, leader)[0], others(nodes, leader)[1]
 	wiped.end()
 	require.NoError(t, os.RemoveAll(wiped.cfg.Data))
+	if whileDown != nil {
+		whileDown(leader, wiped.cfg.ID)
+	}
 	wiped = run(t, wiped.cfg)
 	eventually(t, "the wiped node responds", func() bool {
 		n, err := leader.statusOf(t.Context(), wiped.cfg.ID)
 		return err == nil && n.Incarnation != 0
 	})
+	return leader, up, wiped
+}
+
+func TestWipedVoterIsMissingFromAMajority(t *testing.T) {
+	t.Parallel()
+	leader, up, wiped := runWithWipedVoter(t, nil)
 	requireMissing(t, leader, wiped, &raftpb.ChangeMembersRequest{Remove: idsOf(up)})
+}
+
+func TestWipedVoterReplacesAnother(t *testing.T) {
+	t.Parallel()
+	leader, up, wiped := runWithWipedVoter(t, nil)
+	r := &raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: uint64(wiped.cfg.ID)}}, Remove: idsOf(up)}
+	eventually(t, "the swap is accepted", func() bool { // on a busy machine, the wiped node may seem unreachable
+		err := changeMembers(within(t), leader, r)
+		require.Contains(t, []codes.Code{codes.OK, codes.FailedPrecondition}, status.Code(err), err)
+		return err == nil
+	})
+	eventually(t, "the swap completes", func() bool {
+		c := leader.view.get().config
+		return c.Voter(wiped.cfg.ID) && !c.Member(up.cfg.ID)
+	})
+	require.NoError(t, clientOf(t, leader).Session().Put(within(t), "key", "later"))
+}
+
+// A core that has not noticed the wipe would remove the other voter at once, and then depend on the lost disk.
+func TestSwapWaitsUntilTheWipeIsNoticed(t *testing.T) {
+	t.Parallel()
+	leader, up, wiped := runWithWipedVoter(t, func(leader *running, id raft.NodeID) {
+		// Nothing sends this peer's queue, so the wiped node gets no heartbeat to reply to.
+		require.NoError(t, leader.onLoop(within(t), func() { leader.loop.peers[id] = &peer{s: leader.Server} }))
+	})
+	before := leader.view.get().config
+	r := &raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: uint64(wiped.cfg.ID)}}, Remove: idsOf(up)}
+	eventually(t, "the swap waits", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		err := changeMembers(ctx, leader, r)
+		require.Equal(t, before, leader.view.get().config)
+		return strings.HasSuffix(reason(err), errUnnoticed.Error())
+	})
 }
 
 func TestChangeStartsOnceItsMajorityRuns(t *testing.T) {
