@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
@@ -39,10 +41,17 @@ voter with the most complete log.`,
 			return f.with(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				var r *raftpb.TransferReply
 				transfer := func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-					r, err = raftpb.NewAdminClient(conn).Transfer(ctx, &raftpb.TransferRequest{To: uint64(to)})
+					var at peer.Peer
+					var trailer metadata.MD
+					request := &raftpb.TransferRequest{To: uint64(to)}
+					r, err = raftpb.NewAdminClient(conn).Transfer(ctx, request, grpc.Peer(&at), grpc.Trailer(&trailer))
+					// Without a target, a repeated call would transfer leadership again. This error is not retried.
+					if to == raft.None && at.Addr != nil && !server.NotBegun(err, trailer) {
+						return &client.UnknownError{Why: plainError(err, f.timeout)}
+					}
 					return err
 				}
-				if err := retry(ctx, c, func() bool { return false }, transfer); err != nil { // repeating it is harmless
+				if err := retry(ctx, c, func() bool { return false }, transfer); err != nil {
 					return err
 				}
 				leader := raft.NodeID(r.Leader)

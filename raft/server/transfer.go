@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	grpcpeer "google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
 	"raftsim/raft"
@@ -20,10 +23,18 @@ func (a adminService) Transfer(ctx context.Context, r *raftpb.TransferRequest) (
 	if a.s.view.get().Role != raft.Leader {
 		conn, err := a.s.leaderConn(ctx, r.GetForwarded())
 		if err != nil {
+			sayNotBegun(ctx)
 			return nil, err
 		}
 		r.Forwarded = true
-		return raftpb.NewAdminClient(conn).Transfer(a.s.inCluster(ctx), r)
+		var at grpcpeer.Peer
+		var trailer metadata.MD
+		admin := raftpb.NewAdminClient(conn)
+		reply, err := admin.Transfer(a.s.inCluster(ctx), r, grpc.Peer(&at), grpc.Trailer(&trailer))
+		if err != nil && (at.Addr == nil || NotBegun(err, trailer)) {
+			sayNotBegun(ctx)
+		}
+		return reply, err
 	}
 	v, err := a.s.handOver(ctx, to)
 	if v.Role == raft.Leader { // the answer rests on this node's leadership, which may have ended unnoticed
@@ -55,6 +66,9 @@ func (s *Server) handOver(ctx context.Context, to raft.NodeID) (state, error) {
 		err = s.loop.replica.TransferLeadership(to)
 	}); e != nil {
 		return state{}, e
+	}
+	if err != nil {
+		sayNotBegun(ctx)
 	}
 	if errors.Is(err, raft.ErrNotLeader) {
 		return state{}, status.Error(codes.Unavailable, told(err))
