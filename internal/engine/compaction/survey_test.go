@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	_ "raftsim/internal/builtin" // it declares the counters of the Raft that a subject here wraps
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/faultmodel"
