@@ -7,15 +7,19 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
 )
 
 const staleReadAdvice = "only reads are wrong. If this server may answer reads from its local state, set " +
-	"`reads: leader` (fresh only at the leader) or `reads: stale` under `client` in the server file"
+	"`client: {reads: leader}` (fresh only at the leader) or `client: {reads: stale}` in the server file"
 
-const deposedReadAdvice = "only reads are wrong. If even a leader may answer with stale data, set `reads: stale` " +
-	"under `client` in the server file"
+const deposedReadAdvice = "only reads are wrong. If even a leader may answer with stale data, set " +
+	"`client: {reads: stale}` in the server file"
+
+const leaderReadAdvice = "only reads are wrong. If even a leader may answer with stale data, change `reads` from " +
+	"`leader` to `stale` in the server file"
 
 const unaccountedAdvice = "only reads are wrong, but not every acknowledged write was found in the committed log, so " +
 	"a lost write would look the same"
@@ -29,6 +33,8 @@ func (p *Replay) readAdvice(rules ...string) string {
 	switch {
 	case !p.result.WritesAccounted:
 		advice = unaccountedAdvice
+	case p.o.Subject.Capabilities().Have&capability.FreshReads == capability.Reads|capability.LeaderReads:
+		advice = leaderReadAdvice
 	case slices.Contains(rules, failure.RuleConfirmRead): // it believed that it led, so reads: leader fails too
 		advice = deposedReadAdvice
 	}

@@ -127,7 +127,7 @@ func TestSpellingChangesNoVerdict(t *testing.T) {
 			t.Logf("bug %q, spelling %+v", bug.name, *s)
 			v, err := s.learn(t, recordStartup(seed))
 			if slices.Contains(s.unknown, "term") {
-				require.ErrorContains(t, err, "wire.fields: {term:")
+				require.ErrorContains(t, err, "wire: {fields: {term:")
 				return
 			}
 			require.NoError(t, err)
@@ -143,7 +143,7 @@ func TestSpellingChangesNoVerdict(t *testing.T) {
 			case bug.name == unsavedLog && s.namesNeededField(d, "vote-for-stale-log"):
 			// The rule still applies where entries show their terms, so the start-up check names the field.
 			case bug.name == noPreviousTerm && slices.Contains(s.unknown, "prev_log_term"):
-				require.Contains(t, fmt.Sprint(v.Describe()), "wire.fields: {prev_log_term:")
+				require.Contains(t, fmt.Sprint(v.Describe()), "wire: {fields: {prev_log_term:")
 			// These bugs may show only in a refusal. The exemption asks for a boolean.
 			case (bug.name == countsRefusals || bug.name == unsavedLog) && untested&wire.CodedOutcomes != 0:
 			default:
@@ -161,7 +161,7 @@ func TestEntriesWithAnUnknownNameAreNoBatch(t *testing.T) {
 	s := paperSpelling()
 	s.names["term"], s.names["entries"] = "Era", "Items"
 	_, err := s.learn(t, recordStartup(1))
-	require.ErrorContains(t, err, "wire.fields: {term:")
+	require.ErrorContains(t, err, "wire: {fields: {term:")
 }
 
 func TestUnknownRefusalIsAnExemption(t *testing.T) {

@@ -48,7 +48,7 @@ var guides = map[string]guide{
 		"The state is not saved on every path that changes it, or a file or its directory is not synced."},
 	failure.RuleAnswerCommitted: {"paper §5.3, §8",
 		"The handler replies once the entry is appended, or waits for its index without checking that the entry " +
-			"there is still its own. A refusal with status 200 needs client.unknown in the server file."},
+			"there is still its own. If this response is a refusal, list it under client.unknown in the server file."},
 	failure.RuleFollowLeader: {"paper §5.3",
 		"A follower appends a client's request, or truncates its log when the term changes."},
 	failure.RuleAppendOnly: {"paper §5.3",

@@ -25,6 +25,9 @@ const ReadOfMissingKey = "read of a missing key"
 // ReadOfWrittenKey names the step that reads a key at the node that has just acknowledged its write.
 const ReadOfWrittenKey = "read"
 
+// TrialValue is the value that this step must return.
+const TrialValue = "c1-1"
+
 // ErrUnanswered is the problem of a step that has timed out.
 var ErrUnanswered = fmt.Errorf("no response within %v", trialTimeout)
 
@@ -40,8 +43,8 @@ var trialSteps = []trialStep{
 	// Several entries show how a server numbers and sends its log.
 	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k3", Value: "c1-5"}, kv.Result{}},
 	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k3", Value: "c1-6"}, kv.Result{}},
-	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k1", Value: "c1-1"}, kv.Result{}},
-	{ReadOfWrittenKey, capability.Reads, kv.Request{Op: kv.Get, Key: "k1"}, kv.Result{Value: "c1-1"}},
+	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k1", Value: TrialValue}, kv.Result{}},
+	{ReadOfWrittenKey, capability.Reads, kv.Request{Op: kv.Get, Key: "k1"}, kv.Result{Value: TrialValue}},
 	{ReadOfMissingKey, capability.Reads, kv.Request{Op: kv.Get, Key: "k2"}, kv.Result{}},
 	{
 		"mismatching cas", capability.CAS, kv.Request{Op: kv.CAS, Key: "k1", Expect: "c1-2", Value: "c1-3"},

@@ -21,8 +21,18 @@ const NameTheNodes = "list the nodes under x-raftsim, as in `nodes: [a, b, c]` o
 // Sets reports whether x-raftsim has a key.
 func (p *Project) Sets(key string) bool { return p.extension[key] != nil }
 
-// HasClient reports whether x-raftsim describes a client.
-func (p *Project) HasClient() bool { return p.Sets("client") && p.extension["client"] != noClient }
+// HasClient reports whether x-raftsim describes a client that can write.
+func (p *Project) HasClient() bool {
+	client := p.Client()
+	writes := func(kind string) bool {
+		requests, _ := client[kind].(mapping)
+		return requests["write"] != nil || slices.Contains([]string{"redis", "command", "nats", "raftd"}, kind)
+	}
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(client)), writes)
+}
+
+// LacksClient reports whether x-raftsim leaves it to raftsim to find a write.
+func (p *Project) LacksClient() bool { return !p.HasClient() && p.extension["client"] != noClient }
 
 // Client returns the client that x-raftsim describes, or nil.
 func (p *Project) Client() map[string]any {

@@ -83,7 +83,7 @@ func (p *Project) render(plan Plan, extension mapping) ([]byte, error) {
 func (p *Project) finish(plan Plan, file, extension mapping, origins map[string]string) ([]byte, error) {
 	// determinism: it fills a map under the same keys
 	for key, value := range plan.Settings {
-		if extension[key] == nil || key == "wire" {
+		if extension[key] == nil || key == "wire" || key == "client" {
 			file[key] = value
 		}
 	}

@@ -38,12 +38,6 @@ func (c *Client) With(objects ...string) (*Client, error) {
 	return &Client{&extended}, nil
 }
 
-// Only returns a client that has only the keys of a JSON object.
-func (c *Client) Only(keys string) (*Client, error) {
-	s, err := c.server.withOnlyClient(keys)
-	return &Client{s}, err
-}
-
 // addClientKeys adds an element of [Profile.ClientKeys] to the client of a server that is not shared yet.
 func (s *server) addClientKeys(keys string) error {
 	file, err := s.file.WithClient(keys)
@@ -79,16 +73,4 @@ func (s *server) acceptEarlyAnswer() {
 		matches := func(m serverfile.Match) bool { return m.Matches(answer.Status, answer.Body) }
 		s.file.Client.Unknown = slices.DeleteFunc(slices.Clone(s.file.Client.Unknown), matches)
 	}
-}
-
-// addRefusals makes the client treat the learned refusals as unknown outcomes.
-func (s *server) addRefusals() error {
-	for _, refusal := range s.found.Refusals {
-		match, err := refusal.Match()
-		if err != nil {
-			return err
-		}
-		s.file.Client.Unknown = append(slices.Clip(s.file.Client.Unknown), match)
-	}
-	return nil
 }

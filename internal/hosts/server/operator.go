@@ -65,7 +65,7 @@ func (s *server) skips(fault subject.Fault) bool {
 // runOwnSteps runs steps that concern the node itself, in its next event. done receives what they have captured.
 func (n *node) runOwnSteps(steps []serverfile.Step, done func(captured serverfile.Vars, err error)) {
 	n.machine.Kernel.After(0, func() {
-		self := &member{id: n.id, captured: serverfile.Vars{"number": strconv.FormatInt(n.cluster.number(), 10)}}
+		self := &member{id: n.id, captured: serverfile.Vars{"number": strconv.FormatInt(n.cluster.numbers.Next(), 10)}}
 		n.runSteps(steps, self, func(err error) { done(self.captured, err) })
 	})
 }

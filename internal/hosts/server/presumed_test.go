@@ -27,9 +27,9 @@ cluster: {nodes: 3}
 clients: {count: 4, rate: 200/s, keys: 1, mix: {get: 70%%, %s: 30%%}}
 expect: [{history: linearizable}]
 `
-		remedy = "unknown: [^-MOVED]"
+		remedy = "client: {unknown: [^-MOVED]}"
 		note   = "rests on the default that a write answered with -MOVED had no effect; " +
-			"if it may still commit, set client: {" + remedy + "}"
+			"if it may still commit, set " + remedy
 	)
 	file := build(t, "moved")
 	for name, c := range map[string]struct {
@@ -37,7 +37,7 @@ expect: [{history: linearizable}]
 		fails, named bool
 	}{
 		"default":     {mode: "executes", fails: true, named: true},
-		"remedy":      {mode: "executes", client: remedy},
+		"remedy":      {mode: "executes", client: "\n" + remedy},
 		"declared":    {mode: "executes", client: "definite: [^-MOVED]", fails: true},
 		"another bug": {mode: "invents", fails: true},
 	} {

@@ -19,14 +19,17 @@ import (
 type Profile struct {
 	// Operations are those that the client supports.
 	Operations capability.Capability
-	// ClientKeys holds the guesses that have passed their tests, as JSON objects that are added to the client in order.
+	// ClientKeys holds the keys that were learned, as JSON objects that are added to the client in order.
 	ClientKeys []string
 	// ReadRemedy tells the user how to add a read if the client has none. It may be "".
 	ReadRemedy string
-	// Missing is [serverclient.Interpreter.Missing].
-	Missing string
-	// Refusals are added to client.unknown.
-	Refusals []serverclient.Refusal
+	Learned    serverclient.Learned
+	// TestedWrites is set once the refusals of writes are known.
+	TestedWrites bool
+	// DoubtsRead is set while the responses to the client's read have yet to be tested at other nodes.
+	DoubtsRead bool
+	// BareMissing is set if the learned response for a missing key gives no reason, so that a refusal may share it.
+	BareMissing bool
 	// EarlyAnswer is set if client.unknown matches the answer to a write that commits.
 	EarlyAnswer *EarlyAnswer
 	// WritesOnlyAccepted is that of [capability.Set].
@@ -115,6 +118,12 @@ func (f *Profile) addProtoRoute(url, message string) {
 		f.ProtoRoutes = map[string]string{}
 	}
 	f.ProtoRoutes[url] = message
+}
+
+// Assume adds keys to the client, and a line to the summary that gives the reason and the keys.
+func (f *Profile) Assume(keys, format string, args ...any) {
+	f.ClientKeys = append(slices.Clip(f.ClientKeys), keys)
+	f.Notef("%s; assuming client: %s", fmt.Sprintf(format, args...), keys)
 }
 
 // Notef adds a line to the summary.

@@ -97,7 +97,7 @@ func (s *Description) with(found Profile) (*server, error) {
 		err = errors.Join(err, c.addClientKeys(keys))
 	}
 	c.acceptEarlyAnswer()
-	return c, errors.Join(err, c.addRefusals())
+	return c, err
 }
 
 // Subject returns the subject for a profile, and the lines for the user. Runs only read the profile. memo may be nil.

@@ -208,7 +208,6 @@ func TestOpenExplainsMistakes(t *testing.T) {
 		{"-name=", "-nmae=", "exited with code 2: flag provided but not defined: -nmae.*the program is /.*/store"},
 		{"./store", "./store, -bug=deaf", `(?s)not listening on any TCP port.*still warming up`},
 		{"7000", "7001", `cannot connect to .*:7001.*listens on ports \[7000\]`},
-		{", missing: 404", "", "a read of a missing key still fails: HTTP 404.*set client.http.read.missing"},
 		{"leader of", "boss of", `no output matches log.leader \(line 3\)`},
 	} {
 		_, err := project.Open(file(strings.Replace(httpStore, c.old, c.new, 1)))

@@ -98,7 +98,10 @@ func (d *TrialCluster) Decoder() *tap.Decoder { return d.decoder }
 func (d *TrialCluster) Client() *Client { return &Client{d.server} }
 
 // Number returns a number that no request of this simulation has used.
-func (d *TrialCluster) Number() int64 { return d.cluster.number() }
+func (d *TrialCluster) Number() int64 { return d.cluster.numbers.Next() }
+
+// Sent is [serverclient.Numbers.Sent].
+func (d *TrialCluster) Sent(value string) string { return d.cluster.numbers.Sent(value) }
 
 // Requests counts the client requests that have reached a node.
 func (d *TrialCluster) Requests() int64 { return d.cluster.requests }
@@ -109,24 +112,24 @@ func (d *TrialCluster) Logged(role raftdef.Role) bool { return d.cluster.matched
 // Skips reports whether the server file rules out a fault.
 func (d *TrialCluster) Skips(fault subject.Fault) bool { return d.server.skips(fault) }
 
-// SetMissing makes the client take an error for the response to a missing key.
-func (d *TrialCluster) SetMissing(reason string) {
-	d.found.Missing = reason
+// Assume is [Profile.Assume], and changes the running client too.
+func (d *TrialCluster) Assume(keys, format string, args ...any) error {
+	extended, err := d.file.WithClient(keys)
+	if err != nil {
+		return err
+	}
+	d.file.Client = extended.Client
+	d.found.Assume(keys, format, args...)
 	for _, n := range d.cluster.nodes[1 : d.file.StartupNodes()+1] {
 		n.gateway.client = nil
 	}
+	return nil
 }
 
 // SetEarlyAnswer makes the client take a response that client.unknown matches for an answer that promises no commit.
 func (d *TrialCluster) SetEarlyAnswer(r *serverclient.Response) {
 	d.found.EarlyAnswer, d.found.WritesOnlyAccepted = &EarlyAnswer{r.Status, r.Body}, true
 	d.server.acceptEarlyAnswer()
-}
-
-// SetRefusals makes the client treat refusals as unknown outcomes.
-func (d *TrialCluster) SetRefusals(refusals []serverclient.Refusal) error {
-	d.found.Refusals = refusals
-	return d.server.addRefusals()
 }
 
 // Host is one boot of a simulated computer.

@@ -35,15 +35,21 @@ func TestStartupTestsWhatItLearns(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildFrom(t, "../../campaign/mutation/testraft")
-	const polite, line = "-refusal-status=200", `unknown: ['^\s*not the']`
-	t.Run("a refusal with status 200 stops a client that reads", func(t *testing.T) {
-		_, err := project.Open(file(readWriteRaft), polite)
-		require.ErrorContains(t, err, "answers a write with HTTP 200: `not the leader`")
-		require.ErrorContains(t, err, line)
-		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, open(t, file(readWriteRaft+"  "+line), polite)))
+	const polite, line = "-refusal-status=200", `client: {unknown: ['^\s*not the']}`
+	t.Run("a client that reads learns the refusal too, and the printed line replaces that", func(t *testing.T) {
+		under, summary, err := project.OpenContext(t.Context(), file(readWriteRaft), polite)
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(summary, "\n"), "answers a write with HTTP 200: `not the leader`, which is a "+
+			"refusal; assuming "+line)
+		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, scenarios.Options{Subject: under}))
+
+		under, summary, err = project.OpenContext(t.Context(), file(readWriteRaft+line), polite)
+		require.NoError(t, err)
+		require.NotContains(t, strings.Join(summary, "\n"), "assuming")
+		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, scenarios.Options{Subject: under}))
 	})
 	t.Run("a client that only writes learns the refusal, also from the cache", func(t *testing.T) {
-		path := file(writeOnlyRaft)
+		path := file(writeOnlyRaft + noGuesses)
 		for range 2 {
 			under, summary, err := project.OpenContext(t.Context(), path, polite)
 			require.NoError(t, err)
@@ -54,7 +60,7 @@ func TestStartupTestsWhatItLearns(t *testing.T) {
 		}
 	})
 	t.Run("a commit index that is a length is tested with held acknowledgements", func(t *testing.T) {
-		r := scenariotest.Play(t, someWrites, open(t, file(writeOnlyRaft), "-commit-offset=1"))
+		r := scenariotest.Play(t, someWrites, open(t, file(writeOnlyRaft+noGuesses), "-commit-offset=1"))
 		requireVerdict(t, scenarios.Pass, r)
 		require.NotContains(t, r.Exemptions, "commit-index-as-length")
 	})

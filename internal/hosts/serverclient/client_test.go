@@ -70,7 +70,8 @@ client:
 }
 
 func interpreterOf(f *serverfile.File) Interpreter {
-	return Interpreter{Spec: &f.Client, Vars: serverfile.Vars{"ip": "127.0.1.1"}, Number: func() int64 { return 7 }}
+	return Interpreter{Spec: &f.Client, Vars: serverfile.Vars{"ip": "127.0.1.1"}, Learned: &Learned{},
+		Numbers: &Numbers{last: 6}}
 }
 
 func response(status int, body string) string {
@@ -118,21 +119,6 @@ func TestHTTPOutcomes(t *testing.T) {
 		require.Equal(t, c.status, h.replies[0].Status, c.wire)
 		require.Equal(t, c.value, h.replies[0].Result.Value, c.wire)
 	}
-}
-
-func TestOnlyTheLearnedErrorMeansAMissingKey(t *testing.T) {
-	h := &fakeHost{}
-	client := newHTTP(t, h)
-	read := func(key, body string) Reply {
-		client.Do(kv.Request{Op: kv.Get, Key: key}, h.done)
-		h.respond(response(200, body))
-		return h.replies[len(h.replies)-1]
-	}
-	var missing *ResponseError
-	require.ErrorAs(t, read("k1", `{"success":false,"message":"no k1","term":1}`).Err, &missing)
-	client.Missing = missing.Reason
-	require.Equal(t, kv.OK, read("k2", `{"success":false,"message":"no k2","term":2}`).Status)
-	require.Equal(t, kv.Unknown, read("k2", `{"success":false,"message":"no quorum","term":2}`).Status)
 }
 
 func TestValuePathTakesPlaceholdersAndKeepsNumbers(t *testing.T) {
@@ -203,15 +189,4 @@ func FuzzResponse(f *testing.F) {
 			require.Len(t, h.replies, i+1)
 		}
 	})
-}
-
-func TestOnlyAnExplainedErrorCanMeanAMissingKey(t *testing.T) {
-	for body, want := range map[string]bool{
-		`{"value": "v"}`:                       false,
-		`{"success": false}`:                   false,
-		`{"status": "error", "message": ""}`:   false,
-		`{"success": false, "error": "no k1"}`: true,
-	} {
-		require.Equal(t, want, (&ResponseError{Reason: errorInBody([]byte(body), "k1")}).Explained(), body)
-	}
 }

@@ -73,7 +73,7 @@ func (g *Guess) WithNewKeys() *Guess {
 // AtPort returns the guess with a template in place of {port}.
 func (g *Guess) AtPort(port string) *Guess { return g.replace("{port}", port) }
 
-// Incomplete returns the guess as a client whose other operations, including the read, are still to be guessed.
+// Incomplete returns the guess as a client that says that it was guessed, and whose other operations are to be as well.
 func (g *Guess) Incomplete() *Guess {
 	other := g.replace("", "")
 	if g.Protocol() != "" && g.client["etcd"] == nil {
@@ -164,6 +164,9 @@ const pairBody, pairQuery = `{"key": "{key}", "value": "{value}"}`, "?key={key}&
 // Besides pairBody, a write's JSON has the value alone, or maps the key to it.
 const valueBody, mapBody = `{"value": "{value}"}`, `{"{key}": "{value}"}`
 
+// numberBody is pairBody for a store that takes only numbers.
+const numberBody = `{"key": "{key}", "value": {value}}`
+
 // httpRoute returns a guess for each body, which may be empty.
 func httpRoute(method, path string, bodies ...string) (route []*Guess) {
 	for _, body := range bodies {
@@ -217,12 +220,12 @@ func guessHTTP() Family {
 		for noun := range strings.FieldsSeq("kv key keys store data") {
 			add("PUT", prefix+"/"+noun+"/{key}", valueBody, "{value}")
 			add("POST", prefix+"/"+noun+"/{key}", valueBody, "{value}")
-			add("POST", prefix+"/"+noun, pair, mapBody)
+			add("POST", prefix+"/"+noun, pair, mapBody, numberBody)
 			add("PUT", prefix+"/"+noun, pair, "{key}={value}")
 		}
 		for verb := range strings.FieldsSeq("set put write") {
-			add("POST", prefix+"/"+verb, pair)
-			add("PUT", prefix+"/"+verb, pair)
+			add("POST", prefix+"/"+verb, pair, numberBody)
+			add("PUT", prefix+"/"+verb, pair, numberBody)
 			add("POST", prefix+"/"+verb+query, "")
 			add("GET", prefix+"/"+verb+query, "")
 		}
@@ -398,30 +401,6 @@ var number = regexp.MustCompile(`\d+`)
 // general returns a pattern for a text with any numbers.
 func general(text string) string {
 	return number.ReplaceAllLiteralString(regexp.QuoteMeta(text), `\d+`)
-}
-
-// Exclude makes the guess treat a refusal that has the status of a success as an unknown outcome. It reports false if
-// nothing in the refusal tells it from the success.
-func (g *Guess) Exclude(success, refusal *Response) bool {
-	if success == nil || refusal == nil {
-		return false
-	}
-	var patterns []string
-	var fields map[string]json.RawMessage
-	if json.Unmarshal(refusal.Body, &fields) != nil {
-		patterns = []string{general(strings.TrimSpace(string(refusal.Body)))}
-	}
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		patterns = append(patterns, fmt.Sprintf(`"%s": ?%s`, regexp.QuoteMeta(name), general(string(fields[name]))))
-	}
-	before := len(g.unknown)
-	for _, text := range patterns {
-		pattern, err := regexp.Compile(text)
-		if err == nil && pattern.Match(refusal.Body) && !pattern.Match(success.Body) {
-			g.unknown = append(g.unknown, text)
-		}
-	}
-	return len(g.unknown) > before
 }
 
 // ExcludeOtherOutcomes makes the guess treat a gRPC response as an unknown outcome if one of its enums has another

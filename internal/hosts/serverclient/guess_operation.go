@@ -217,11 +217,7 @@ func (d *derivation) names(name string) bool {
 
 func (d *derivation) fromCall(model *serverfile.Call, schema *framing.Schema) {
 	add := func(m protoreflect.MethodDescriptor, request string, plausible bool) {
-		call := object{"method": framing.Path(m)[1:], "request": request}
-		if isRead := d.name == serverfile.OpRead || d.name == serverfile.OpCounter; isRead && m.Output().Fields().Len() > 0 {
-			call["value"] = m.Output().Fields().Get(0).TextName() // until a response shows the right field
-		}
-		d.add(call, plausible)
+		d.add(object{"method": framing.Path(m)[1:], "request": request}, plausible)
 	}
 	for _, m := range clientMethods(schema, d.names) {
 		for _, request := range d.withValues(compactJSON(fill(m.Input(), d.verbs[0]+" {key}", 3))) {
@@ -310,28 +306,6 @@ func (g *Guess) Locate(name serverfile.OperationName, r *Response, key, value st
 		visit("", document)
 	}
 	return located
-}
-
-// saysMissing matches the ways in which servers report a missing key.
-var saysMissing = regexp.MustCompile(
-	`(?i)not?[ _-]?(found|such|key|exist)|unknown key|^\W*(missing|nil|null|none|empty)\W*$|^\$-1|"value": ?null`)
-
-// WithMissing returns a guess that takes a response for that to a missing key, or nil if the response does not say so.
-func (g *Guess) WithMissing(name serverfile.OperationName, r *Response) *Guess {
-	const grpcNotFound = 5
-	switch phrase := saysMissing.Find(r.Body); {
-	case r.protocol == "redis": // a null needs no description
-	case r.protocol == "" && r.Status == http.StatusNotFound, r.protocol == "gRPC" && r.Status == grpcNotFound:
-		return g.withResponseKey(name, "missing", r.Status)
-	case phrase != nil:
-		return g.withResponseKey(name, "missing", regexp.QuoteMeta(string(phrase)))
-	}
-	return nil
-}
-
-// WithMissingBody returns a guess that takes exactly this response, with any numbers, for that to a missing key.
-func (g *Guess) WithMissingBody(name serverfile.OperationName, r *Response) *Guess {
-	return g.withResponseKey(name, "missing", `\A\s*`+general(strings.TrimSpace(string(r.Body)))+`\s*\z`)
 }
 
 // Describe names the request of an operation, without the parts that may hold credentials.

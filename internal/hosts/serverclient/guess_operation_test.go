@@ -97,7 +97,6 @@ func TestLocateValue(t *testing.T) {
 		require.JSONEq(t, `{"http": {"read": `+want+`}}`, located[0].JSON())
 	}
 	require.Empty(t, g.Locate(serverfile.OpRead, &Response{Body: []byte(`{"log": "set k9 c2-7"}`)}, "k9", "c2-7"))
-	require.Nil(t, g.WithMissing(serverfile.OpRead, &Response{Status: 200, Body: []byte(`{"success": false}`)}))
 }
 
 func TestGuessedRequestInheritsHeaders(t *testing.T) {

@@ -84,14 +84,6 @@ func TestEveryGuessIsAValidClient(t *testing.T) {
 	require.Nil(t, GuessWrites(schema, sampleRoutes(), record.JSON, true), "an unknown protocol's port is left alone")
 }
 
-func TestExcludeRefusal(t *testing.T) {
-	body := func(text string) *Response { return &Response{Body: []byte(text)} }
-	g := &Guess{client: object{}}
-	require.False(t, g.Exclude(body(`{"node": 1}`), body(`{"node": 2}`)), "numbers tell nothing")
-	require.True(t, g.Exclude(body("stored\n"), body("ask node 2\n")))
-	require.JSONEq(t, `{"unknown": ["ask node \\d+"]}`, g.JSON())
-}
-
 func TestApplicationOnEtcdsTransportGetsTheUsualGuesses(t *testing.T) {
 	own := Family{{BuiltinClient("etcd")}}
 	require.Equal(t, []Family{own}, GuessWrites(guessSchema(t), sampleRoutes(), record.Etcd, true))

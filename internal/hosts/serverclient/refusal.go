@@ -11,30 +11,6 @@ import (
 	"raftsim/internal/hosts/serverfile"
 )
 
-// Refusal recognizes the responses with which a server declines a request although their status means success. It is an
-// item of client.unknown: a pattern, or else a status.
-type Refusal struct {
-	Status  int
-	Pattern string
-}
-
-// String returns the refusal as YAML.
-func (r Refusal) String() string {
-	if r.Pattern == "" {
-		return strconv.Itoa(r.Status)
-	}
-	return "'" + strings.ReplaceAll(r.Pattern, "'", "''") + "'"
-}
-
-// Match returns the refusal as a parsed server file holds it.
-func (r Refusal) Match() (serverfile.Match, error) {
-	if r.Pattern == "" {
-		return serverfile.Match{Code: r.Status}, nil
-	}
-	pattern, err := regexp.Compile(r.Pattern)
-	return serverfile.Match{Pattern: pattern}, err
-}
-
 // Successes holds the responses to requests that have taken effect.
 type Successes struct {
 	// Alike answered the same operation as the refusal in question, and Others any other.
@@ -50,39 +26,36 @@ var (
 	word         = regexp.MustCompile(`[\w.-]+|\\.`)
 )
 
-// Distinguish returns a description that fits a response and none of the successes. It reports false if the response
+// Distinguish returns the descriptions that fit a response and none of the successes. It returns nil if the response
 // differs from them only in numbers, names of nodes, or parts that differ among the successes too.
-func (s Successes) Distinguish(response *Response) (Refusal, bool) {
+func (s Successes) Distinguish(response *Response) (refusals []serverfile.Match) {
 	all := slices.Concat(s.Alike, s.Others)
 	if !slices.ContainsFunc(all, func(r *Response) bool { return r.Status == response.Status }) {
-		return Refusal{Status: response.Status}, true
+		return []serverfile.Match{{Code: response.Status}}
 	}
-	for _, text := range s.patterns(response) {
-		pattern, err := regexp.Compile(text)
-		if err == nil && pattern.Match(response.Body) &&
-			!slices.ContainsFunc(all, func(r *Response) bool { return pattern.Match(r.Body) }) {
-			return Refusal{Pattern: text}, true
+	// Other refusals may be worded differently, so each part that differs gets its most general pattern.
+	addFirst := func(patterns ...string) {
+		for _, text := range patterns {
+			pattern, err := regexp.Compile(text)
+			if err == nil && pattern.Match(response.Body) &&
+				!slices.ContainsFunc(all, func(r *Response) bool { return pattern.Match(r.Body) }) {
+				refusals = append(refusals, serverfile.Match{Pattern: pattern})
+				return
+			}
 		}
 	}
-	return Refusal{}, false
-}
-
-// patterns returns patterns for a response. The most general come first, because other refusals may be worded a little
-// differently.
-func (s Successes) patterns(response *Response) []string {
 	fields := jsonFields(response)
 	if len(fields) == 0 {
 		body := func(r *Response) string { return strings.TrimSpace(string(r.Body)) }
-		return s.valuePatterns(`^\s*`, `\s*$`, response, body, true)
+		addFirst(s.valuePatterns(`^\s*`, `\s*$`, response, body, true)...)
 	}
-	var present, values []string
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		key := `"` + regexp.QuoteMeta(name) + `":`
 		value := func(r *Response) string { return string(jsonFields(r)[name]) }
-		present = append(present, key)
-		values = append(values, s.valuePatterns(key+` *`, `\s*[,}]`, response, value, outcomeField.MatchString(name))...)
+		values := s.valuePatterns(key+` *`, `\s*[,}]`, response, value, outcomeField.MatchString(name))
+		addFirst(append([]string{key}, values...)...)
 	}
-	return append(present, values...)
+	return refusals
 }
 
 // valuePatterns returns patterns for the first words of a part of a response, and then for the whole part. If exact is

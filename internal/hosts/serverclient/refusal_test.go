@@ -1,6 +1,8 @@
 package serverclient
 
 import (
+	"fmt"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,6 +22,7 @@ func TestDistinguish(t *testing.T) {
 		{[]string{"sent to alpha"}, "can't, ask beta", `'^\s*can''t, ask'`},
 		{[]string{`{"index":4}`, `{"index":5}`}, `{"index":0,"redirect":"beta"}`, `'"redirect":'`},
 		{[]string{`{"leader":""}`}, `{"leader": "beta"}`, `'"leader": *"[\w.-]+"\s*[,}]'`},
+		{[]string{`{"stored":true}`}, `{"leader":"beta","stored":false}`, `'"leader":' '"stored": *false\s*[,}]'`},
 		{[]string{`{"code":0}`}, `{"code":3}`, `'"code": *3\s*[,}]'`},
 		{[]string{`{"text":"stored c1-4"}`}, `{"text":"Not leader, try 7"}`, `'"text": *"Not leader,'`},
 		{[]string{`{"node":"alpha","index":4}`}, `{"node":"beta","index":0}`, ""},
@@ -30,22 +33,15 @@ func TestDistinguish(t *testing.T) {
 		for _, body := range test.successes {
 			s.Alike = append(s.Alike, &Response{Status: 200, Body: []byte(body)})
 		}
-		refusal, ok := s.Distinguish(&Response{Status: 200, Body: []byte(test.refusal)})
-		require.Equal(t, test.want != "", ok, test.refusal)
-		if ok {
-			require.Equal(t, test.want, refusal.String())
-		}
+		refusals := s.Distinguish(&Response{Status: 200, Body: []byte(test.refusal)})
+		require.Equal(t, "["+test.want+"]", fmt.Sprint(refusals), test.refusal)
 	}
-	refusal, _ := Successes{Alike: []*Response{{Status: 200}}}.Distinguish(&Response{Status: 202})
-	require.Equal(t, "202", refusal.String())
+	refusals := Successes{Alike: []*Response{{Status: 200}}}.Distinguish(&Response{Status: 202})
+	require.Equal(t, "[202]", fmt.Sprint(refusals))
 }
 
 func TestUnknownIsNoResult(t *testing.T) {
-	match := func(pattern string) serverfile.Match {
-		m, err := Refusal{Pattern: pattern}.Match()
-		require.NoError(t, err)
-		return m
-	}
+	match := func(pattern string) serverfile.Match { return serverfile.Match{Pattern: regexp.MustCompile(pattern)} }
 	in := Interpreter{Spec: &serverfile.Client{Unknown: []serverfile.Match{match("redirect")}}}
 	refusal := Response{Status: 200, Body: []byte(`{"redirect":"n2","swapped":false,"value":""}`)}
 	cas := operation{Operation: &serverfile.Operation{CAS: &serverfile.CASResponse{Mismatch: match(`"swapped":false`)}}}
@@ -60,9 +56,7 @@ func FuzzDistinguish(f *testing.F) {
 	f.Add(`{"ok":true}`, `{"redirect":"a 1"}`)
 	f.Fuzz(func(t *testing.T, success, other string) {
 		s := Successes{Alike: []*Response{{Status: 200, Body: []byte(success)}}, Names: []string{"a"}}
-		if refusal, ok := s.Distinguish(&Response{Status: 200, Body: []byte(other)}); ok {
-			m, err := refusal.Match()
-			require.NoError(t, err)
+		for _, m := range s.Distinguish(&Response{Status: 200, Body: []byte(other)}) {
 			require.True(t, m.Matches(200, []byte(other)))
 			require.False(t, m.Matches(200, []byte(success)))
 		}

@@ -57,11 +57,7 @@ func (r Response) String() string {
 }
 
 // ResponseError is a response that does not mean success.
-type ResponseError struct {
-	Response
-	// Reason is set if only the body reports the error. It holds the fields that do so, without the request's key.
-	Reason string
-}
+type ResponseError struct{ Response }
 
 func (e *ResponseError) Error() string { return e.String() }
 
@@ -69,10 +65,9 @@ func (e *ResponseError) Error() string { return e.String() }
 type Interpreter struct {
 	Spec *serverfile.Client
 	Vars serverfile.Vars
-	// Missing is the [ResponseError.Reason] with which the server answers the read of a missing key, if any.
-	Missing string
-	// Number returns a number that no other request of the run has.
-	Number func() int64
+	// Learned may change between requests. Numbers is shared by the clients of a run.
+	Learned *Learned
+	Numbers *Numbers
 
 	operations map[serverfile.OperationName]*serverfile.Operation
 }
@@ -106,7 +101,13 @@ func (in *Interpreter) begin(q *kv.Request) (operation, bool) {
 		op.Operation = cmp.Or(in.operations[serverfile.OpCounter], op.Operation)
 	}
 	op.vars["key"], op.vars["value"], op.vars["expect"] = q.Key, q.Value, q.Expect
-	op.vars["number"] = strconv.FormatInt(in.Number(), 10)
+	op.vars["number"] = strconv.FormatInt(in.Numbers.Next(), 10)
+	if in.Learned.OnlyNumbers {
+		op.vars["value"], op.vars["expect"] = in.Numbers.assign(q.Value), in.Numbers.assign(q.Expect)
+	}
+	if q.Op == kv.Put && op.Operation != nil && !op.Uses("value") {
+		in.Numbers.bind(op.vars["number"], q.Value)
+	}
 	return op, op.Operation != nil
 }
 
@@ -118,6 +119,18 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 			return
 		}
 		reply := in.interpret(op, r)
+		if !capability.IsCounter(op.vars["key"]) {
+			reply.Result.Value = cmp.Or(in.Numbers.values[reply.Result.Value], reply.Result.Value)
+		}
+		refusals := in.Learned.Refusals
+		if op.Read != nil {
+			refusals = in.Learned.ReadRefusals
+		}
+		// A read that returns a value has been served, whatever else its response says. It may be a stale read.
+		served := op.Read != nil && IsValue(reply.Result.Value)
+		if reply.Err == nil && !served && serverfile.MatchesAny(refusals, r.Status, r.Body) {
+			reply = failed(&ResponseError{r})
+		}
 		reply.Raw = &r
 		done(reply)
 	}
@@ -126,7 +139,7 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 // saysNotLeader matches the flag of a JSON object by which a node refuses a request that only the leader serves.
 var saysNotLeader = regexp.MustCompile(`(?i)[{,]\s*"(not|wrong)_?leader"\s*:\s*true`)
 
-// saysError matches a plain text that reports an error. A guessed write cannot have seen every response, and no user
+// saysError matches a plain text that reports an error. A guessed client cannot have seen every response, and no user
 // has claimed that its status alone means success.
 var saysError = regexp.MustCompile(`(?i)^\s*(\w+ ){0,2}(error|fail|failed|failure)\b`)
 
@@ -135,9 +148,9 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 	case op.Read != nil && r.OK() && describesWhole(op.Read.Missing, r):
 		return succeeded(kv.Result{})
 	case in.Spec.IsUnknown(r.Status, r.Body): // early, because a refusal may also say "swapped": false
-		return failed(&ResponseError{Response: r})
+		return failed(&ResponseError{r})
 	case saysNotLeader.Match(r.Body) && !in.Spec.IsDefinite(r.Status, r.Body): // it may also say "found": false
-		return failed(&ResponseError{Response: r})
+		return failed(&ResponseError{r})
 	case op.Read != nil && op.Read.Missing.Matches(r.Status, r.Body):
 		return succeeded(kv.Result{})
 	case op.Missing.Matches(r.Status, r.Body):
@@ -148,19 +161,13 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 		}
 		return extract(&op.CAS.Extract, op.vars, r.Body)
 	case in.Spec.IsDefinite(r.Status, r.Body):
-		return rejected(&ResponseError{Response: r})
+		return rejected(&ResponseError{r})
 	case r.notExecuted:
-		reply := rejected(&ResponseError{Response: r})
+		reply := rejected(&ResponseError{r})
 		reply.Presumed, _, _ = strings.Cut(string(r.Body), " ")
 		return reply
-	case !r.OK(), op.Read == nil && in.Spec.Guess != nil && *in.Spec.Guess && saysError.Match(r.Body):
-		return failed(&ResponseError{Response: r})
-	}
-	switch reason := errorInBody(r.Body, op.vars["key"]); {
-	case reason != "" && op.Read != nil && reason == in.Missing:
-		return succeeded(kv.Result{})
-	case reason != "":
-		return failed(&ResponseError{r, reason})
+	case !r.OK(), reportsError(r.Body), in.Spec.Guess != nil && *in.Spec.Guess && saysError.Match(r.Body):
+		return failed(&ResponseError{r})
 	case op.Read != nil && r.value != nil:
 		return succeeded(kv.Result{Value: *r.value})
 	case op.Read != nil:
@@ -176,35 +183,24 @@ func describesWhole(m *serverfile.Match, r Response) bool {
 		strings.HasSuffix(m.Pattern.String(), `\z`) && m.Matches(r.Status, r.Body)
 }
 
-// errorInBody returns the fields by which a JSON object reports an error, with the texts that explain it, or "" if it
-// reports none.
-func errorInBody(body []byte, key string) string {
-	var object map[string]any
-	if json.Unmarshal(body, &object) != nil {
-		return ""
+// reportsError reports whether a body is a JSON object with a field that means failure.
+func reportsError(body []byte) bool {
+	var fields object
+	if json.Unmarshal(body, &fields) != nil {
+		return false
 	}
-	var fields []string
-	isError := false
-	for _, name := range slices.Sorted(maps.Keys(object)) {
-		value := object[name]
-		text := strings.ToLower(fmt.Sprint(value))
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(fields)), func(name string) bool {
+		text := strings.ToLower(fmt.Sprint(fields[name]))
 		switch strings.ToLower(strings.ReplaceAll(name, "_", "")) {
 		case "success", "issuccess", "successful", "ok":
-			isError = isError || value == false
+			return fields[name] == false
 		case "error", "err":
-			isError = isError || !slices.Contains([]string{"", "<nil>", "false", "0", "ok", "none", "map[]"}, text)
+			return !slices.Contains([]string{"", "<nil>", "false", "0", "ok", "none", "map[]"}, text)
 		case "status":
-			isError = isError || value == false || slices.Contains([]string{"error", "fail", "failed", "failure"}, text)
-		case "message", "msg", "reason":
-		default:
-			continue
+			return fields[name] == false || slices.Contains([]string{"error", "fail", "failed", "failure"}, text)
 		}
-		fields = append(fields, name+": "+strings.ReplaceAll(text, key, "{key}"))
-	}
-	if !isError {
-		return ""
-	}
-	return strings.Join(fields, ", ")
+		return false
+	})
 }
 
 // extract returns the value in a response. An undecodable value is returned as it is, so that the history check sees
@@ -251,9 +247,3 @@ func lookup(document any, path string) string {
 	}
 	return fmt.Sprint(document)
 }
-
-// bareError matches the reasons of errorInBody that consist only of flags.
-var bareError = regexp.MustCompile(`^(\w+: (false|true|error|fail|failed|failure|<nil>|)(, |$))*$`)
-
-// Explained reports whether the body of a successful response reports an error and says which.
-func (e *ResponseError) Explained() bool { return !bareError.MatchString(e.Reason) }

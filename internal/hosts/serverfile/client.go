@@ -1,6 +1,7 @@
 package serverfile
 
 import (
+	"cmp"
 	"net/netip"
 	"net/url"
 	"regexp"
@@ -23,7 +24,7 @@ const (
 	WritesEarly     = "early"
 )
 
-// Client selects exactly one way of sending requests. The zero value means that the file has no client.
+// Client selects at most one way of sending requests. The start-up check learns what it leaves out.
 type Client struct {
 	script.Position
 	HTTP    *HTTP      `key:"http" doc:"One HTTP request per operation."`
@@ -45,18 +46,20 @@ type Client struct {
 	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
 	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
 	Writes   Text    `key:"writes" doc:"committed (default), or early if the answer to a write promises no commit."`
-	Guess    *bool   `key:"guess" doc:"false keeps raftsim from looking for a delete, an append and an increment."`
+	Guess    *bool   `key:"guess" doc:"false keeps raftsim from looking for further requests."`
 
 	// None is set by client: none, which keeps raftsim from looking for a client.
 	None bool
 }
 
-// Present reports whether the file has a client.
-func (c *Client) Present() bool { return c.Line > 0 }
+// Present reports whether the client can write.
+func (c *Client) Present() bool {
+	return c.Command != nil || c.NATS != nil || c.Raftd != nil || c.Operations()[OpWrite] != nil
+}
 
 // WriteOnly reports whether the file describes a write but no read.
 func (c *Client) WriteOnly() bool {
-	return c.Kind() != "" && c.Operations()[OpRead] == nil
+	return c.Operations()[OpWrite] != nil && c.Operations()[OpRead] == nil
 }
 
 // Declares returns the line at which the file declares an operation, or 0. A command need not declare lin-kv's.
@@ -71,18 +74,19 @@ func (c *Client) Declares(name OperationName) int {
 }
 
 // IsDefinite reports whether the file lists an error as having had no effect.
-func (c *Client) IsDefinite(code int, text []byte) bool { return matchesAny(c.Definite, code, text) }
+func (c *Client) IsDefinite(code int, text []byte) bool { return MatchesAny(c.Definite, code, text) }
 
 // IsUnknown reports whether the file lists a response as leaving the outcome unknown.
-func (c *Client) IsUnknown(code int, text []byte) bool { return matchesAny(c.Unknown, code, text) }
+func (c *Client) IsUnknown(code int, text []byte) bool { return MatchesAny(c.Unknown, code, text) }
 
-func matchesAny(matches []Match, code int, text []byte) bool {
+// MatchesAny reports whether a response matches an element of a list.
+func MatchesAny(matches []Match, code int, text []byte) bool {
 	return slices.ContainsFunc(matches, func(m Match) bool { return m.Matches(code, text) })
 }
 
 // HTTP maps the operations of a key-value store to requests.
 type HTTP struct {
-	Write Request `key:"write,required" doc:"Sets {key} to {value}."`
+	Write Request `key:"write" doc:"Sets {key} to {value}."`
 	Read  *Read   `key:"read" doc:"Returns the value of {key}."`
 	CAS   *CAS    `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
 
@@ -145,8 +149,8 @@ type CASResponse struct {
 // GRPC maps the operations of a key-value store to unary calls.
 type GRPC struct {
 	script.Position
-	Address Template  `key:"address,required" doc:"Address of the service, such as {ip}:7000."`
-	Write   Call      `key:"write,required" doc:"Sets {key} to {value}."`
+	Address Template  `key:"address" doc:"Address of the service, such as {ip}:7000."`
+	Write   Call      `key:"write" doc:"Sets {key} to {value}."`
 	Read    *ReadCall `key:"read" doc:"Returns the value of {key}."`
 	CAS     *CASCall  `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
 
@@ -154,6 +158,13 @@ type GRPC struct {
 	Append    *Call       `key:"append" doc:"Appends {value} to {key}, which may be missing."`
 	Increment *Call       `key:"increment" doc:"Adds 1 to the counter {key}, which starts at 0."`
 	Counter   *ReadCall   `key:"counter" doc:"Returns the counter {key}. Default: read."`
+}
+
+func (g *GRPC) address() *Template {
+	if g == nil {
+		return nil
+	}
+	return &g.Address
 }
 
 // Call is a unary gRPC call.
@@ -215,23 +226,23 @@ func (v validator) requests(c *Client) {
 			kinds++
 		}
 	}
-	if kinds != 1 {
+	if kinds > 1 || kinds == 0 && (c.Etcd != nil || c.Guess != nil && !*c.Guess) {
 		v.errorf(c.Position, "client needs exactly one of http, grpc, line, redis, rpc, gob, command, nats and raftd")
 	}
-	switch c.Kind() {
-	case "grpc":
-		v.address(&c.GRPC.Address)
-	case "line":
+	switch address := cmp.Or(c.TCPAddress(), c.GRPC.address()); {
+	case address == nil:
+	case address.Line > 0:
+		v.address(address)
+	case c.Present(): // a guessed write has an address
+		v.errorf(c.Position, "address is missing in %s", c.Kind())
+	}
+	switch {
+	case c.Lines != nil:
 		v.lines(c.Lines)
-	case "redis":
+	case c.Redis != nil:
 		v.redis(c.Redis)
-	case "gob":
-		v.address(&c.Gob.Address)
-	case "rpc":
-		v.address(&c.RPC.Address)
-		if c.RPC.Transport.Line > 0 {
-			v.words("transport", []Text{c.RPC.Transport}, []string{TransportTCP, TransportHTTP, TransportJSON})
-		}
+	case c.RPC != nil && c.RPC.Transport.Line > 0:
+		v.words("transport", []Text{c.RPC.Transport}, []string{TransportTCP, TransportHTTP, TransportJSON})
 	}
 	v.operations(c)
 	v.words("request", c.Also, []string{string(OpDelete), string(OpIncrement)})
@@ -248,7 +259,7 @@ func (v validator) requests(c *Client) {
 		return
 	}
 	v.words("kind of reads", []Text{c.Reads}, []string{ReadsLinearizable, ReadsLeader, ReadsStale})
-	if c.WriteOnly() {
+	if c.WriteOnly() && c.Guess != nil && !*c.Guess {
 		v.errorf(c.Reads.Position, "reads needs a client with a read")
 	}
 }
@@ -260,18 +271,8 @@ const (
 	casVars   = writeVars + " expect"
 )
 
-// uses checks the template of a request, which must use each of the required placeholders.
-func (v validator) uses(t Template, available string, required ...string) {
-	v.templates(available, t)
-	for _, name := range required {
-		if !t.Uses(name) {
-			v.errorf(t.Position, "the request does not use {%s}", name)
-		}
-	}
-}
-
-// request checks an HTTP request, which must use each of the required placeholders.
-func (v validator) request(r *Request, available string, required ...string) {
+// request checks an HTTP request.
+func (v validator) request(r *Request, available string) {
 	if r.URL == nil {
 		v.errorf(r.Position, "url is missing")
 		return
@@ -281,11 +282,6 @@ func (v validator) request(r *Request, available string, required ...string) {
 		parts = append(parts, *r.Body)
 	}
 	v.templates(available, parts...)
-	for _, name := range required {
-		if !slices.ContainsFunc(parts, func(t Template) bool { return t.Uses(name) }) {
-			v.errorf(r.Position, "the request does not use {%s} in its url, headers or body", name)
-		}
-	}
 	u, err := url.Parse(r.URL.Expand(SampleVars()))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !validAddress(u.Host) {
 		v.errorf(r.URL.Position, "expected a URL such as http://{ip}:7000/path, or the same with https")

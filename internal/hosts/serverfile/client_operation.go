@@ -51,6 +51,23 @@ func (r *ReadResponse) describe(o *Operation)   { o.Read = r }
 func (r *CASResponse) describe(o *Operation)    { o.CAS = r }
 func (r *DeleteResponse) describe(o *Operation) { o.Missing = r.Missing }
 
+// Uses reports whether the request contains the named placeholder.
+func (o *Operation) Uses(name string) bool {
+	var parts []*Template
+	switch {
+	case o.HTTP != nil:
+		parts = []*Template{o.HTTP.URL, o.HTTP.Body}
+		for _, header := range sortedValues(o.HTTP.Headers) {
+			parts = append(parts, &header)
+		}
+	case o.Call != nil:
+		parts = []*Template{&o.Call.Request.Template}
+	case o.Message != nil:
+		parts = []*Template{&o.Message.Args.Template}
+	}
+	return slices.ContainsFunc(append(parts, o.Line), func(t *Template) bool { return t != nil && t.Uses(name) })
+}
+
 // described returns the key and the value of a client whose requests the file spells out, or "" and nil.
 func (c *Client) described() (string, any) {
 	switch {
@@ -85,7 +102,7 @@ func (c *Client) Operations() map[OperationName]*Operation {
 	all, v := map[OperationName]*Operation{}, reflect.ValueOf(spec).Elem()
 	for _, f := range fieldsOf(v.Type()) {
 		name, field := OperationName(f.key), reflect.Indirect(v.FieldByIndex(f.Index))
-		if !field.IsValid() || !slices.Contains(OperationNames(), name) {
+		if !field.IsValid() || field.IsZero() || !slices.Contains(OperationNames(), name) {
 			continue
 		}
 		request := field.Addr().Interface()
@@ -111,7 +128,7 @@ func (c *Client) Operations() map[OperationName]*Operation {
 }
 
 // WithClient returns a copy of the file whose client has the keys in a JSON object, besides those that it has already.
-// The keys may use {port}. A new HTTP request inherits the headers of the write.
+// The keys may use {port}, and extend its lists. A new HTTP request inherits the headers of the write.
 func (f *File) WithClient(keys string) (*File, error) {
 	d, extended := &decoder{path: "the guessed client", extending: true}, *f
 	if root := d.document([]byte(keys)); root != nil {
@@ -147,6 +164,8 @@ func (v validator) operations(c *Client) {
 		switch {
 		case name == OpWrite && all[OpRead] == nil: // any request that appends an entry will do
 			available, required = writeVars, nil
+		case name == OpWrite && all[OpCAS] == nil && o.Uses("number"): // without {value}, the number is the value
+			available = writeVars
 		case name == OpWrite || name == OpAppend:
 			available, required = writeVars, []string{"key", "value"}
 		case name == OpCAS:
@@ -157,21 +176,24 @@ func (v validator) operations(c *Client) {
 		}
 		switch {
 		case o.HTTP != nil:
-			v.request(o.HTTP, available, required...)
+			v.request(o.HTTP, available)
 		case o.Call != nil:
-			v.uses(o.Call.Request.Template, available, required...)
+			v.templates(available, o.Call.Request.Template)
 		case o.Message != nil:
-			v.message(o.Message, c.RPC != nil, available, required...)
+			v.message(o.Message, c.RPC != nil, available)
 		default:
-			v.line(o.Line, available, required...)
+			v.line(o.Line, available)
+		}
+		for _, placeholder := range required {
+			if !o.Uses(placeholder) {
+				v.errorf(o.At, "the request does not use {%s}", placeholder)
+			}
 		}
 		switch {
 		case name != OpWrite && all[OpRead] == nil:
 			v.errorf(o.At, "%s needs a read", name)
 		case name == OpCounter && all[OpIncrement] == nil:
 			v.errorf(o.At, "counter needs an increment")
-		case o.Call != nil && o.Read != nil && o.Read.Value.Text == "":
-			v.errorf(o.At, "value is missing in %s; name the field of the response that holds the value", name)
 		}
 	}
 }

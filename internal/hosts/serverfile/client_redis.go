@@ -32,7 +32,6 @@ func (r *Redis) mismatch() Match { return *cmp.Or(r.Mismatch, &Match{Pattern: re
 
 // redis checks the client, and fills in its defaults.
 func (v validator) redis(r *Redis) {
-	v.address(&r.Address)
 	if r.Write == nil {
 		r.Write, r.Read = &Template{r.Position, "SET {key} {value}"}, cmp.Or(r.Read, &Template{r.Position, "GET {key}"})
 	}

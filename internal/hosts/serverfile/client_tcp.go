@@ -9,15 +9,15 @@ import (
 // Lines maps the operations of a key-value store to lines of text. Each has a TCP connection of its own.
 type Lines struct {
 	script.Position
-	Address   Template  `key:"address,required" doc:"Address of the service, such as {ip}:7000."`
-	Write     Template  `key:"write,required" doc:"Sets {key} to {value}."`
+	Address   Template  `key:"address" doc:"Address of the service, such as {ip}:7000."`
+	Write     Template  `key:"write" doc:"Sets {key} to {value}."`
 	Read      *Template `key:"read" doc:"Returns the value of {key}."`
 	Delete    *Template `key:"delete" doc:"Removes {key}."`
 	Append    *Template `key:"append" doc:"Appends {value} to {key}, which may be missing."`
 	Increment *Template `key:"increment" doc:"Adds 1 to the counter {key}, which starts at 0."`
 	Counter   *Template `key:"counter" doc:"Returns the counter {key}. Default: read."`
 
-	OK      Pattern  `key:"ok,required" doc:"The reply to a success. A read's value is the rest of the line."`
+	OK      Pattern  `key:"ok" doc:"The reply to a success. A read's value is the rest of the line."`
 	Value   *Pattern `key:"value" doc:"Replaces ok for reads. Its first group is the value."`
 	Missing *Match   `key:"missing" doc:"The response for a key that does not exist."`
 	Ignore  *Pattern `key:"ignore" doc:"Lines that are no reply, such as a greeting."`
@@ -27,8 +27,8 @@ type Lines struct {
 // Messages maps the operations of a key-value store to gob values. Each has a TCP connection of its own.
 type Messages struct {
 	script.Position
-	Address   Template       `key:"address,required" doc:"Address of the service, such as {ip}:7000."`
-	Write     Message        `key:"write,required" doc:"Sets {key} to {value}."`
+	Address   Template       `key:"address" doc:"Address of the service, such as {ip}:7000."`
+	Write     Message        `key:"write" doc:"Sets {key} to {value}."`
 	Read      *ReadMessage   `key:"read" doc:"Returns the value of {key}."`
 	CAS       *CASMessage    `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
 	Delete    *DeleteMessage `key:"delete" doc:"Removes {key}."`
@@ -91,7 +91,9 @@ func (c *Client) TCPAddress() *Template {
 }
 
 func (v validator) lines(l *Lines) {
-	v.address(&l.Address)
+	if l.Write.Line > 0 && l.OK.Line == 0 {
+		v.errorf(l.Position, "ok is missing in line")
+	}
 	if l.Value != nil && l.Value.NumSubexp() == 0 {
 		v.errorf(l.Value.Position, `value needs a group for the value, as in '^VALUE (.*)'`)
 	}
@@ -100,15 +102,15 @@ func (v validator) lines(l *Lines) {
 	}
 }
 
-func (v validator) line(t *Template, available string, required ...string) {
-	v.uses(*t, available, required...)
+func (v validator) line(t *Template, available string) {
+	v.templates(available, *t)
 	if strings.ContainsAny(t.Text, "\r\n") {
-		v.errorf(t.Position, "a request is one line, without its end; for CR and LF, set crlf: true")
+		v.errorf(t.Position, "a request is one line, without its end; for CR and LF, set client: {line: {crlf: true}}")
 	}
 }
 
-func (v validator) message(m *Message, isRPC bool, available string, required ...string) {
-	v.uses(m.Args.Template, available, required...)
+func (v validator) message(m *Message, isRPC bool, available string) {
+	v.templates(available, m.Args.Template)
 	switch {
 	case isRPC && !strings.Contains(m.Method.Text, "."):
 		v.errorf(m.Position, "expected a method with its service, such as method: Store.Set")

@@ -39,6 +39,7 @@ func ParseDerived(path string, src []byte, relocate func(root *yaml.Node)) (*Fil
 	f := &File{}
 	if root := d.document(src); root != nil {
 		relocate(root)
+		joinRepeated(root)
 		f.Variables = d.substituteVariables(root)
 		d.decode(root, reflect.ValueOf(f).Elem(), "the server file")
 	}
@@ -191,10 +192,11 @@ func (d *decoder) decodeList(n *yaml.Node, v reflect.Value, name string) {
 		d.errorf(position(n), "%s must be a list with at least one element, such as [a, b]", name)
 		return
 	}
-	v.Set(reflect.MakeSlice(v.Type(), len(n.Content), len(n.Content)))
+	added := reflect.MakeSlice(v.Type(), len(n.Content), len(n.Content))
 	for i, item := range n.Content {
-		d.decode(item, v.Index(i), name)
+		d.decode(item, added.Index(i), name)
 	}
+	v.Set(reflect.AppendSlice(v.Slice3(0, v.Len(), v.Len()), added))
 }
 
 var (
@@ -237,7 +239,10 @@ func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
 	misspelled := false
 	given := d.eachPair(n, func(key, value *yaml.Node) {
 		if i := slices.Index(keys, key.Value); i >= 0 {
-			d.decode(value, v.FieldByIndex(fields[i].Index), key.Value)
+			// A guessed write comes with these two keys, but those of the file take precedence.
+			if field := v.FieldByIndex(fields[i].Index); field.IsZero() || key.Value != "address" && key.Value != "ok" {
+				d.decode(value, field, key.Value)
+			}
 			return
 		}
 		misspelled = true

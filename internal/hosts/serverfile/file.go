@@ -8,6 +8,8 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"raftsim/internal/model/script"
@@ -219,6 +221,14 @@ type Range struct{ Min, Max time.Duration }
 type Match struct {
 	Code    int
 	Pattern *regexp.Regexp
+}
+
+// String returns the match as YAML.
+func (m Match) String() string {
+	if m.Pattern == nil {
+		return strconv.Itoa(m.Code)
+	}
+	return "'" + strings.ReplaceAll(m.Pattern.String(), "'", "''") + "'"
 }
 
 // Matches reports whether a response matches. A nil Match matches nothing.

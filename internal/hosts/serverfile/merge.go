@@ -4,7 +4,26 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+
+	"go.yaml.in/yaml/v4"
 )
+
+// joinRepeated joins the values of a key that a mapping has twice, if both are mappings or sets. A line that raftsim
+// suggests can then be added to any file. Any other repetition is left for the decoder to report.
+func joinRepeated(n *yaml.Node) {
+	isSet := func(key string) bool { return key == "unknown" || key == "waive" || key == "data" }
+	for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
+		for j := i + 2; j < len(n.Content); j += 2 {
+			key, first, second := n.Content[i].Value, n.Content[i+1], n.Content[j+1]
+			joins := first.Kind == yaml.MappingNode || first.Kind == yaml.SequenceNode && isSet(key)
+			if n.Content[j].Value == key && second.Kind == first.Kind && joins {
+				first.Content = append(first.Content, second.Content...)
+				n.Content, j = slices.Delete(n.Content, j, j+2), j-2
+				joinRepeated(first)
+			}
+		}
+	}
+}
 
 // merged returns a description with the changes of an override. Either may be nil. The result has its own copy of
 // everything that holds a command line, so that the caller can replace those.

@@ -45,7 +45,7 @@ func (d *decoder) validate(f *File) {
 	if f.Peer != nil {
 		v.templates(peerVars, *f.Peer)
 	}
-	if f.Client.Present() {
+	if f.Client.Line > 0 {
 		v.client(&f.Client)
 	}
 	v.knobs(f)

@@ -51,10 +51,10 @@ func missingFields(d *wire.Dialect, names []string) Gap {
 		return Gap{
 			Reason: "no reply to an append was recognized",
 			Remedy: "see the replies with `raftsim wire SERVER-FILE`; if their term has another name, " +
-				"add `wire.fields: {term: NAME}`",
+				"add `wire: {fields: {term: NAME}}`",
 		}
 	}
-	remedy := fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", names[0])
+	remedy := fmt.Sprintf("if it has another name, add `wire: {fields: {%s: NAME}}`", names[0])
 	if names[0] == "vote_granted" || names[0] == "success" {
 		remedy += "; if other fields imply it, compute it in a wire.decoder"
 	}

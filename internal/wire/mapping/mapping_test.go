@@ -197,8 +197,8 @@ func TestDescribeGivesTheLineToAdd(t *testing.T) {
 	require.NoError(t, err)
 	text := strings.Join(v.Describe(), "\n")
 	for _, want := range []string{
-		"lastTerm as last_log_term", "`wire.fields: {last_log_index: tail}`", "`wire.fields: {vote_granted: yea}`",
-		"`wire.fields: {append_entries: \"/R/Push\"}`",
+		"lastTerm as last_log_term", "`wire: {fields: {last_log_index: tail}}`", "`wire: {fields: {vote_granted: yea}}`",
+		"`wire: {fields: {append_entries: \"/R/Push\"}}`",
 	} {
 		require.Contains(t, text, want)
 	}
@@ -206,7 +206,7 @@ func TestDescribeGivesTheLineToAdd(t *testing.T) {
 	m = New(Options{})
 	feed(t, m, record.GRPC, `> /R/Vote {"era":1}`)
 	_, err = m.Vocabulary()
-	require.ErrorContains(t, err, "`wire.fields: {term: era}`")
+	require.ErrorContains(t, err, "`wire: {fields: {term: era}}`")
 	require.ErrorContains(t, ValidateFields(map[string]string{"prev_log_indx": "a"}), "did you mean prev_log_index")
 }
 

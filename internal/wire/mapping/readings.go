@@ -116,7 +116,7 @@ func (m *Mapper) opensElection(url string) bool {
 
 // noteMissed records a request that was not decoded. A fault-free run goes on, because later bodies may decide.
 func (m *Mapper) noteMissed(url, problem string) {
-	err := fmt.Errorf("the body of a request to %s %s; name its kind, as in `wire.fields: {%s: %q}`",
+	err := fmt.Errorf("the body of a request to %s %s; name its kind, as in `wire: {fields: {%s: %q}}`",
 		url, problem, m.likeliestKey(), path.Base(url))
 	if m.sample == nil {
 		m.failure = err
@@ -139,6 +139,6 @@ func (m *Mapper) likeliestKey() string {
 func (m *Mapper) checkFirstURL(r *record.Record, message *wire.Message) {
 	if m.firstURL != "" && m.missed == nil && message.Kind == wire.Vote && r.Method != m.firstURL {
 		m.missed = fmt.Errorf("both %s and %s seem to take vote requests; if the first takes pre-votes, add "+
-			"`wire.fields: {%s: %q}`", m.firstURL, r.Method, kindKeys[wire.PreVote], path.Base(m.firstURL))
+			"`wire: {fields: {%s: %q}}`", m.firstURL, r.Method, kindKeys[wire.PreVote], path.Base(m.firstURL))
 	}
 }

@@ -166,13 +166,13 @@ func (o *observed) skipped(label string, x *extraction) {
 			prefix, x.fields[0].value.Format()[1:])
 	case x.kind == wire.AppendReply && x.used[success] != "" && len(x.candidates(term)) == 0:
 		text += " has no term, and may only confirm a receipt; if it is the follower's answer, " +
-			fmt.Sprintf("add `wire.fields: {success: %s}`", x.used[success])
+			fmt.Sprintf("add `wire: {fields: {success: %s}}`", x.used[success])
 	case x.kind != 0:
 		text += " has no term; " + advice(roleNames[term].key, x.candidates(term))
 	case hasTerm && x.mapper.kindOfName(label) == wire.Heartbeat:
 		text += " names no leader; if only leaders send it, " + advice(roleNames[leaderID].key, nil)
 	case hasTerm && label != "":
-		text += fmt.Sprintf("; if it is Raft's, add a line such as `wire.fields: {%s: %q}`", o.missingKind(), label)
+		text += fmt.Sprintf("; if it is Raft's, add a line such as `wire: {fields: {%s: %q}}`", o.missingKind(), label)
 	}
 	o.others[slot] = text
 }
@@ -190,9 +190,9 @@ func (o *observed) missingKind() string {
 // advice gives the line of wire.fields that supplies a role.
 func advice(key string, candidates []string) string {
 	if len(candidates) == 1 {
-		return fmt.Sprintf("if that is %s, add `wire.fields: {%s: %s}`", candidates[0], key, candidates[0])
+		return fmt.Sprintf("if that is %s, add `wire: {fields: {%s: %s}}`", candidates[0], key, candidates[0])
 	}
-	line := fmt.Sprintf("add `wire.fields: {%s: NAME}`", key)
+	line := fmt.Sprintf("add `wire: {fields: {%s: NAME}}`", key)
 	if len(candidates) > 1 {
 		line += " with one of " + strings.Join(candidates, ", ")
 	}

@@ -81,7 +81,7 @@ func TestUnusableKnobsAreErrors(t *testing.T) {
 	for more, want := range map[string]string{
 		"knobs: {limit: [0, 1]}":                                   `the knob limit \(line \d+\) has no effect`,
 		"knobs: {limit: [0, x]}\nargs: [-append-limit, '{limit}']": `does not start with the knobs limit=x; remove that`,
-		"knobs: {path: [a, b]}\nargs: [-paths, 'append=/{path}']":  `with the knobs n3.path=b; .* set same: true`,
+		"knobs: {path: [a, b]}\nargs: [-paths, 'append=/{path}']":  `with the knobs n3.path=b; .*, same: true}`,
 	} {
 		_, _, err := openWithKnobs(t, more)
 		require.Error(t, err, more)

@@ -54,14 +54,14 @@ func requireHeld(t *testing.T, under *subject.Subject, name string) (r scenarios
 	return r
 }
 
-const writesEarly = "  writes: early\n"
+const writesEarly = "client: {writes: early}\n"
 
 func TestEarlyAnswersCanBeDeclared(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	const design = "-bug=answer-before-commit"
 	r := requireCaught(t, openWith(t, "server.yaml", "", design), rule.AnswerAfterCommit)
-	require.Contains(t, r.Detail, "writes: early")
+	require.Contains(t, r.Detail+"\n", "set "+writesEarly)
 
 	for _, declaration := range []string{writesEarly, "  unknown: [200]\n"} {
 		r = requireHeld(t, openWith(t, "server.yaml", declaration, design), rule.FreshReads)
@@ -120,7 +120,7 @@ func TestEarlyAnswersDoNotKeepClientsAtADeposedLeader(t *testing.T) {
 	require.NoError(t, err)
 	for name, client := range map[string]string{
 		"stale reads": string(text) + "  reads: stale\n",
-		"no reads":    regexp.MustCompile(` +read: .*\n`).ReplaceAllString(string(text), ""),
+		"no reads":    regexp.MustCompile(` +read: .*\n`).ReplaceAllString(string(text), "  guess: false\n"),
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(client+writesEarly), 0o600))
 		o := withFlags(t, file, "-bug=answer-before-commit,local-read")
@@ -145,9 +145,9 @@ func TestWaiversHideNoOtherBug(t *testing.T) {
 		t.Run(c.design, func(t *testing.T) {
 			r := requireCaught(t, openWith(t, "members.yaml", "", "-bug="+c.design), c.rule)
 			require.Equal(t, c.code, r.Code)
-			require.Contains(t, r.Detail, "waive: ["+c.waiver+"]")
-
 			waive := "waive: [" + c.waiver + "]\n"
+			require.Contains(t, r.Detail+"\n", "set "+waive)
+
 			r = requireHeld(t, openWith(t, "members.yaml", waive, "-bug="+c.design), c.rule)
 			require.Contains(t, r.Exemptions, "waived")
 			require.Contains(t, r.NotJudged, c.waiver+": the server file waives it")

@@ -12,8 +12,6 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/noeffect"
-	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
@@ -67,7 +65,9 @@ func TestGuessedClients(t *testing.T) {
 		"gob, spelled otherwise":            {"gob", "", readWrite | allOptional, `\"Op\":\"set\"`},
 		"a key that selects logs":           {"boards", "", capability.Writes, "client: PUT /kv/0 appends an entry"},
 		"a missing key resembles a refusal": {"rpc, terse", "", readWrite, "client: Store.Lookup reads a key"},
-		"a missing key equals a refusal":    {"rpc, terse, no-flag", "", capability.Writes, "not using Store.Lookup"},
+		"a missing key equals a refusal": {
+			"rpc, terse, no-flag", "", capability.Writes | capability.Reads, "cannot be told from a missing key",
+		},
 		"local reads": {
 			"line, local-get", "", capability.Writes | capability.Reads | capability.Deletes, "reads may be stale",
 		},
@@ -111,23 +111,6 @@ func TestGuessedClients(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestClientWithoutReadGetsABlockToPaste(t *testing.T) {
-	tier.Require(t, tier.CI)
-	t.Parallel()
-	file := notesFiles(t)
-	under, err := project.Open(file("rpc, terse, no-flag", ""))
-	require.NoError(t, err)
-	r := scenariotest.Play(t, "duration: 3s\nclients: {count: 1}", scenarios.Options{Subject: under})
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	gap := r.Obligations.Find(obligation.Effect, noeffect.History)
-	require.Contains(t, gap.Reason, "no read was checked")
-	_, block, _ := strings.Cut(gap.Remedy, "\n")
-	// With the flag, the server's answer for a missing key is its own.
-	under, err = project.Open(file("rpc, terse", strings.Replace(block, "false", "true", 1)))
-	require.NoError(t, err, block)
-	require.True(t, under.Capabilities().Has(readWrite), block)
 }
 
 func TestDeclaredOperationsAreTested(t *testing.T) {

@@ -49,24 +49,6 @@ func (o *operationTrial) reject(name serverfile.OperationName, guess *serverclie
 	}
 }
 
-// readRemedy returns the step that gives a client its read, with the likeliest request and the keys that were guessed.
-// It returns "" if there is no such request.
-func (o *operationTrial) readRemedy(found *server.Profile) string {
-	read := o.doubtfulRead
-	if read == nil && o.client.Spec().Kind() != "" {
-		guesses := serverclient.GuessOperation(serverfile.OpRead, o.client.Spec(), o.client.Schema(), &serverclient.Routes{})
-		read = cmp.Or(guesses...)
-	}
-	if read == nil {
-		return ""
-	}
-	block, err := serverclient.Block(append(slices.Clone(found.ClientKeys), read.JSON())...)
-	if err != nil {
-		return ""
-	}
-	return "adapt this guess at a read, and add it to the server file:\n" + block
-}
-
 func rejection(request, problem string) string {
 	return fmt.Sprintf("client: not using %s: %s; to have that checked, add it under client", request, problem)
 }
@@ -85,34 +67,6 @@ func extend(s *server.Client, guesses ...*serverclient.Guess) *server.Client {
 		return nil
 	}
 	return extended
-}
-
-// guessRead returns a request that returns the value of a key, and nothing for a missing key. It may return nil.
-func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Guess {
-	key, value := o.newKey(kv.Get), ""
-	fill := func() (string, error) {
-		value, err := o.put(key)
-		o.trial.RunFor(o.trial.ReplicationTime())
-		return value, err
-	}
-	return o.findRead(o.client, serverfile.OpRead, routes, key, fill, func(s *server.Client) (err error) {
-		for _, key := range []string{o.newKey(kv.Get), key} {
-			if value, err = o.put(key); err != nil {
-				return err
-			}
-			if err := o.expect(s, key, value); err != nil {
-				return err
-			}
-		}
-		o.trial.RunFor(o.trial.ReplicationTime())
-		for _, id := range o.followers() {
-			if e := o.call(s, id, kv.Get, key); e.Accepted() && e.Result.Value != value {
-				// This may be a refusal that looks like a value, or like a missing key.
-				return fmt.Errorf("the follower %v returns %.100q instead of %q", id, e.Result.Value, value)
-			}
-		}
-		return nil
-	})
 }
 
 // findRead returns the first guess for a read or a counter whose response has a key's value, that recognizes a missing
@@ -138,12 +92,12 @@ func (o *operationTrial) findRead(
 		if e.Raw == nil {
 			return outcomeOf(e)
 		}
-		for _, located := range guess.Locate(name, e.Raw, key, value) {
+		for _, located := range guess.Locate(name, e.Raw, key, o.trial.Cluster().Sent(value)) {
 			s = extend(base, located)
 			if s == nil {
 				continue
 			}
-			located = describeMissing(located, name, s.Spec(), o.call(s, o.writer, kv.Get, o.newKey(like)).Raw)
+			located = o.describeMissing(located, name, s, o.call(s, o.writer, kv.Get, o.newKey(like)))
 			s = extend(base, located)
 			if s == nil {
 				continue
@@ -166,19 +120,17 @@ func (o *operationTrial) findRead(
 	return found
 }
 
-// describeMissing adds the response for a missing key to a guess. That response may share a field, such as an empty
-// value, with the refusal of a write. It then counts only as a whole, and the reads at followers and at isolated nodes
-// test that no refusal looks the same.
-func describeMissing(
-	guess *serverclient.Guess, name serverfile.OperationName, client *serverfile.Client, r *serverclient.Response,
+// describeMissing adds a client's response for a missing key to a guess, unless the client has understood it.
+func (o *operationTrial) describeMissing(
+	guess *serverclient.Guess, name serverfile.OperationName, s *server.Client, e *trial.Exchange,
 ) *serverclient.Guess {
-	switch {
-	case r == nil:
+	understood := e.Accepted() && (e.Result.Value == "" || e.Result.Value == "0" && name == serverfile.OpCounter)
+	// Only the read is tested against the refusals of other nodes, so only its response need not give a reason.
+	if understood || e.Raw == nil || s.Spec().Redis != nil || serverclient.IsValue(e.Result.Value) ||
+		!e.Raw.SaysMissing() && (!e.Raw.OK() || name != serverfile.OpRead) {
 		return guess
-	case r.OK() && client.IsUnknown(r.Status, r.Body):
-		return guess.WithMissingBody(name, r)
 	}
-	return cmp.Or(guess.WithMissing(name, r), guess)
+	return guess.WithMissing(name, s.Spec(), e.Reply, e.Request.Key, o.trial.Names())
 }
 
 // guessOptional returns the guesses that describe an optional operation, or nil.
@@ -220,9 +172,7 @@ func (o *operationTrial) complete(
 	}
 	if err == nil {
 		if op == kv.Delete && s.Spec().Lines == nil { // a line client has one pattern for all operations
-			if e := o.call(s, o.writer, op, key); !e.Accepted() && e.Raw != nil {
-				guess = cmp.Or(guess.WithMissing(serverfile.OpDelete, e.Raw), guess)
-			}
+			guess = o.describeMissing(guess, serverfile.OpDelete, s, o.call(s, o.writer, op, key))
 		}
 		return []*serverclient.Guess{guess}
 	}
@@ -243,14 +193,15 @@ func (o *operationTrial) complete(
 type isolatedAnswers struct {
 	// follower is set unless messages have shown that the node leads.
 	follower bool
-	// accepted holds the operations that have succeeded, and wrongRead is set if the read has returned another value.
-	accepted  map[serverfile.OperationName]bool
-	wrongRead bool
+	// accepted holds the operations that have succeeded.
+	accepted map[serverfile.OperationName]bool
+	// reads are of a key that holds a value. The second follows when the node's election timeout has passed.
+	reads []*trial.Exchange
 }
 
 // isolate cuts off a follower and then the leader, or every node in turn if messages do not show the leader, and sends
-// it each operation. It returns nil if the cluster stops working.
-func (o *operationTrial) isolate() (all []isolatedAnswers) {
+// it each operation. lingers asks for [isolatedAnswers.reads]. It returns nil if the cluster stops working.
+func (o *operationTrial) isolate(lingers bool) (all []isolatedAnswers) {
 	t := o.trial
 	ids := append(o.followers(), o.writer)
 	if leader := t.Leader(); leader != raftdef.None {
@@ -262,8 +213,7 @@ func (o *operationTrial) isolate() (all []isolatedAnswers) {
 		if _, err := o.put(doomed); err != nil {
 			return nil
 		}
-		value, err := o.put(key)
-		if err != nil || !t.RunFor(t.ReplicationTime()) {
+		if _, err := o.put(key); err != nil || !t.RunFor(t.ReplicationTime()) {
 			return nil
 		}
 		id = cmp.Or(id, t.Leader())
@@ -284,7 +234,9 @@ func (o *operationTrial) isolate() (all []isolatedAnswers) {
 		for i, e := range started {
 			a.accepted[names[i]] = e.Status == kv.OK
 		}
-		a.wrongRead = a.accepted[serverfile.OpRead] && started[0].Result.Value != value
+		if lingers && t.RunFor(2*t.Cluster().Profile().Timing.ElectionMax) {
+			a.reads = []*trial.Exchange{started[0], o.call(o.client, id, kv.Get, key)}
+		}
 		t.World().Undo(cut)
 		all = append(all, a)
 	}
@@ -292,60 +244,6 @@ func (o *operationTrial) isolate() (all []isolatedAnswers) {
 		return nil
 	}
 	return all
-}
-
-// addRead looks for the read of a client that only writes, and reports whether it has added one to the findings.
-func (o *operationTrial) addRead(found *server.Profile, routes *serverclient.Routes) bool {
-	base, guess := o.client, o.guessRead(routes)
-	var write *serverclient.Guess
-	if guess == nil {
-		tryEach(base, serverclient.Respell(base.Spec()), func(other *serverclient.Guess, s *server.Client) outcome {
-			// A write that the server refuses would look like a cluster that is down.
-			e := o.call(s, o.writer, kv.Put, server.ProbeKey)
-			if e.Accepted() {
-				o.client, write = s, other
-				guess = o.guessRead(routes)
-			}
-			if guess != nil {
-				return confirmed
-			}
-			return outcomeOf(e)
-		})
-	}
-	var answers []isolatedAnswers
-	if guess != nil {
-		o.client = extend(o.client, guess)
-		answers = o.isolate()
-	}
-	wrong := slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.wrongRead })
-	if guess != nil && (answers == nil || wrong) {
-		problem := errStopped
-		if wrong {
-			problem = errors.New("a node without its peers returns a wrong value")
-		}
-		delete(o.doubts, serverfile.OpRead)
-		o.reject(serverfile.OpRead, guess, problem)
-	}
-	if answers == nil || wrong {
-		const none = "no request was found that reads a key; to check reads too, describe one under client"
-		found.Notef("%s", cmp.Or(o.doubts[serverfile.OpRead], none))
-		o.client = base
-		found.ReadRemedy = o.readRemedy(found)
-		return false
-	}
-	if write != nil {
-		found.ClientKeys = append(found.ClientKeys, write.JSON())
-		found.Notef("client: the write takes effect only in another form: %s", write.JSON())
-	}
-	found.ClientKeys = append(found.ClientKeys, guess.JSON())
-	if slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.follower && a.accepted[serverfile.OpRead] }) {
-		found.ClientKeys = append(found.ClientKeys, `{"reads": "stale"}`)
-		found.Notef("client: %s reads a key; a node answers it without its peers, so reads may be stale",
-			guess.Describe(serverfile.OpRead))
-	} else {
-		found.Notef("client: %s reads a key", guess.Describe(serverfile.OpRead))
-	}
-	return true
 }
 
 // revive starts a new cluster if a guess has ended this one, as an unknown command does in many state machines. It
@@ -388,7 +286,7 @@ func (o *operationTrial) addOptionals(found *server.Profile, routes *serverclien
 	}
 	var answers []isolatedAnswers
 	if o.revive(found) {
-		answers = o.isolate()
+		answers = o.isolate(false)
 	}
 	exceeds := func(guessed, own serverfile.OperationName) bool {
 		return slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.accepted[guessed] && !a.accepted[own] })

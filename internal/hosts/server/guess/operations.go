@@ -56,7 +56,7 @@ type operationTrial struct {
 
 const operationsPhase = "trying the client's operations"
 
-// Operations tests the optional operations of a server's client, and adds those that it can guess to the profile.
+// Operations tests the read and the optional operations of a server's client. It adds what it learns to the profile.
 func Operations(ctx context.Context, desc *server.Description, found server.Profile) (server.Profile, error) {
 	generated, _ := desc.Monitored()
 	if generated { // its client is correct, so a wrong answer is for the scenarios to report
@@ -71,25 +71,37 @@ func Operations(ctx context.Context, desc *server.Description, found server.Prof
 	o.doubts = map[serverfile.OperationName]string{}
 	defer func() { o.trial.Close() }()
 	client := o.client.Spec()
-	// A workload of commands has data of its own, and etcd's API has a workload.
-	guesses := client.Kind() != "" && !client.WriteOnly() && !desc.HasWorkload() && client.Etcd == nil
+	// A workload of commands has data of its own, and etcd's API has a workload. With a read, a refusal that is taken
+	// for a success would look like a lost write.
+	guesses := !desc.HasWorkload() && client.Etcd == nil && (found.TestedWrites || !client.WriteOnly())
 	if client.Guess != nil {
-		guesses = *client.Guess && client.Kind() != "" && !found.WritesOnlyAccepted
+		guesses = *client.Guess
 	}
+	guesses = guesses && client.Kind() != "" && client.Present()
 	if client.WriteOnly() {
-		found.ReadRemedy = o.readRemedy(&found)
+		found.ReadRemedy, found.DoubtsRead = o.readRemedy(), false
 	}
-	if !guesses && optionalOperations(client) == 0 || !t.AwaitService(operationsPhase) {
+	if !guesses && !found.DoubtsRead && optionalOperations(client) == 0 || !t.AwaitService(operationsPhase) {
 		return found, ctx.Err()
+	}
+	var routes *serverclient.Routes
+	if guesses {
+		routes = Routes(desc)
+	}
+	if guesses && client.WriteOnly() {
+		o.addRead(&found, routes)
+	} else if found.DoubtsRead {
+		// The scenarios report a crash or a wrong value of a read that the user has described.
+		if err := o.learnRead(&found, false); err != nil {
+			found.Notef("client: the refusals of the read are not known: %v", err)
+		}
+		o.revive(&found)
 	}
 	if err := o.verifyDeclared(); err != nil && ctx.Err() == nil {
 		return found, err
 	}
-	if guesses {
-		routes := Routes(desc)
-		if !client.WriteOnly() || o.addRead(&found, routes) {
-			o.addOptionals(&found, routes)
-		}
+	if guesses && !o.client.Spec().WriteOnly() {
+		o.addOptionals(&found, routes)
 	}
 	if ctx.Err() != nil {
 		return found, o.trial.Interrupted()

@@ -224,10 +224,11 @@ func (w *WriteSearch) adopt(e *Endpoint, guess *serverclient.Guess, success *ser
 	if guess == nil {
 		return noRoute
 	}
-	// A follower's refusal may look like a success.
+	// A follower's refusal may look like a success. The start-up check learns it, if anything tells them apart.
 	var refusal serverclient.Reply
 	forwarded := w.appends(func() { refusal = w.send(e, e.follower(), guess, "k1") })
-	if !forwarded && refusal.Err == nil && !guess.Exclude(success, refusal.Raw) {
+	leader := serverclient.Successes{Alike: []*serverclient.Response{success}, Names: w.trial.Names()}
+	if !forwarded && refusal.Err == nil && (refusal.Raw == nil || leader.Distinguish(refusal.Raw) == nil) {
 		e.suspects(guess, "appends an entry at the leader, but a follower gives the same response without an effect")
 		return noRoute
 	}
@@ -300,11 +301,12 @@ func (w *WriteSearch) grows(before int) bool {
 
 // send makes one write at the peer with an index, and waits for the reply.
 func (w *WriteSearch) send(e *Endpoint, peer int, guess *serverclient.Guess, key string) serverclient.Reply {
-	s, err := w.trial.Cluster().Client().Only(guess.JSON())
+	s, err := w.trial.Cluster().Client().With(guess.JSON())
 	if err != nil {
 		return serverclient.Reply{Err: err}
 	}
-	q := kv.Request{Op: kv.Put, Key: key, Value: "c1-" + strconv.FormatInt(w.trial.Cluster().Number(), 10)}
+	// Every store takes a number. The start-up check shows whether it takes other values too.
+	q := kv.Request{Op: kv.Put, Key: key, Value: strconv.FormatInt(w.trial.Cluster().Number(), 10)}
 	x := w.trial.Start(s, e.Peers[peer], e.Ports[peer], q)
 	w.trial.Within(max(probeTimeout, w.patience), x.Answered)
 	if x.Raw != nil && !guess.Understands(x.Raw) {

@@ -66,10 +66,10 @@ func (v *projectSurvey) applyBuiltin(result *surveyResult) {
 		ports = append(ports, candidates[0])
 	}
 	result.Builtin = builtin.name
-	if result.Ports == nil && v.project.Client() == nil {
+	if result.Ports == nil && !v.project.HasClient() {
 		result.Ports = ports
 	}
-	if result.Client == "" && !v.project.Sets("client") && !v.project.HasWorkload() {
+	if result.Client == "" && v.project.LacksClient() && !v.project.HasWorkload() {
 		result.Client, result.Template = serverclient.BuiltinClient(builtin.name).JSON(), ""
 	}
 }

@@ -147,7 +147,7 @@ func (d *derivation) recognize(ctx context.Context, options image.Options) error
 	if err := p.OpenImages(ctx, options); err != nil {
 		return err
 	}
-	if p.Nodes() != nil && p.Sets("client") && !p.LacksPorts(p.Nodes()) {
+	if p.Nodes() != nil && !p.LacksClient() && !p.LacksPorts(p.Nodes()) {
 		d.found.Nodes = p.Nodes()
 		return p.CheckOmitted(slices.Concat(p.Nodes()...), nil)
 	}
@@ -176,7 +176,7 @@ func (d *derivation) survey(ctx context.Context) error {
 		return err
 	}
 	routes := &serverclient.Routes{}
-	if !p.Sets("client") {
+	if p.LacksClient() {
 		routes = projectRoutes(s, p)
 	}
 	entry := runcache.Open[surveyResult]("survey", s.Programs().Identity(), p.Identity(), fmt.Sprint(*routes))
@@ -319,7 +319,7 @@ func (d *derivation) summary() []string {
 		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command"+
 			d.describeUnused())
 	}
-	if !d.project.Sets("client") && !d.project.HasWorkload() && !d.found.Unformed {
+	if d.project.LacksClient() && !d.project.HasWorkload() && !d.found.Unformed {
 		lines = append(lines, d.found.describeClient())
 	}
 	return slices.Concat(lines, d.project.Notes, d.found.Notes)

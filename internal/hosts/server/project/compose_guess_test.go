@@ -58,6 +58,12 @@ func TestComposeWithoutConfiguration(t *testing.T) {
 		require.Equal(t, scenarios.Pass, r.Verdict, "%s\n%s", r.Line(), r.Stack)
 		require.Contains(t, r.Exemptions, "writes-only-accepted")
 	})
+	t.Run("the keys of a client without a write apply to the guessed one", func(t *testing.T) {
+		under, summary, err := cluster("x-raftsim: {client: {writes: early}}").Open(t.Context())
+		require.NoError(t, err)
+		require.Contains(t, summary, "client: POST /command appends an entry")
+		require.True(t, under.Capabilities().WritesOnlyAccepted)
+	})
 	t.Run("a refusal before a late first election does not end the start-up check", func(t *testing.T) {
 		_, summary, err := cluster("x-raftsim:", "  env: {DELAY: 12s}",
 			`  client: {http: {write: {url: "http://{ip}:{port}/command", body: "{value}"}}}`).Open(t.Context())

@@ -107,7 +107,7 @@ func runSurvey(
 	if v.firstLeader > trial.SlowStart {
 		result.Startup = min(server.Rounded(v.firstLeader-trial.SlowStart+time.Second), 10*time.Minute)
 	}
-	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
+	if p.LacksClient() && !p.HasWorkload() && v.firstLeader > 0 {
 		d.SetPhase("looking for a write")
 		v.findWrite(&result)
 	}

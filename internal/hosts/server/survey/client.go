@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/hosts/server/trial"
 )
 
-// completeClient follows a start-up check that has passed. It looks for a write if the file has no client, tests the
-// optional operations, and looks for those that are missing.
+// completeClient follows a start-up check that has passed. It keeps the keys that the file gives, and learns the rest:
+// a write, a read, the meaning of their responses, and the optional operations.
 func (s *survey) completeClient(found server.Profile) (_ server.Profile, err error) {
 	client := &s.desc.File().Client
 	if !client.Present() && !client.None && !s.desc.HasWorkload() && found.Protocol != nil {

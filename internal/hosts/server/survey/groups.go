@@ -40,7 +40,8 @@ func planGroups(file *serverfile.File, census *trial.Census) (plans server.Group
 	if file.Wire.FieldNames()["group"] != "none" {
 		if plans.Wire, err = census.Messages.Plan(); err != nil {
 			return plans, fmt.Errorf("%s is not checked: without faults, %w; name the field that tells them apart with "+
-				"`wire.fields: {group: NAME}`, or write `group: none` if there is only one", file.Name.Text, err)
+				"`wire: {fields: {group: NAME}}`, or add `wire: {fields: {group: none}}` if there is only one",
+				file.Name.Text, err)
 		}
 	}
 	if names := slices.Sorted(maps.Keys(census.Logged)); len(names) > 0 {

@@ -51,7 +51,18 @@ func declared(f *serverfile.File) server.Profile {
 
 // check runs the start-up check under each assumption that its failures suggest.
 func (s *survey) check(assumed server.Profile) (server.Profile, error) {
-	return s.withEitherLocalhost(assumed, s.untilFormed)
+	found, err := s.withEitherLocalhost(assumed, s.untilFormed)
+	if failed, ok := errors.AsType[*trial.Error](err); !ok || !failed.RejectsValues || s.ctx.Err() != nil {
+		return found, err
+	}
+	// The second check differs only in its values, so it shows whether they are the cause.
+	assumed.Learned.OnlyNumbers = true
+	assumed.Notef("client: the server takes only numbers, so each value is sent as one, whatever its size (%s)",
+		trial.Disproof(err))
+	if numeric, second := s.withEitherLocalhost(assumed, s.untilFormed); second == nil {
+		return numeric, nil
+	}
+	return found, err
 }
 
 // checkOnce takes the findings from the cache, or else runs the start-up check and stores them. The memo is nil

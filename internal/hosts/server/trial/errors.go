@@ -24,6 +24,8 @@ type Error struct {
 	log string
 	// MissesPeer is set if a host looked for another one at localhost.
 	MissesPeer bool
+	// RejectsValues is set if the client's values may be the cause.
+	RejectsValues bool
 	// Separation is set if the nodes have not formed one cluster.
 	Separation *server.Separation
 	// cause is set if the error blames the server.

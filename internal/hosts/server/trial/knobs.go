@@ -88,8 +88,8 @@ func CheckKnobs(ctx context.Context, d *server.Description, found server.Profile
 		found.Notef("knobs that reach new code: %v", found.FavoredKnobs)
 		found.Details = append(found.Details, found.Summary[len(found.Summary)-1])
 	}
-	_, err = s.try(oddNode(file), "each value works alone; set same: true if the nodes must agree, "+
-		"and list only values that are legal together")
+	_, err = s.try(oddNode(file), "each value works alone; if the nodes must agree, rewrite the knob as "+
+		"{values: [...], same: true}, and list only values that are legal together")
 	return found, err
 }
 

@@ -41,9 +41,7 @@ func (u *Trial) learn() error {
 	} else if u.file.TakesTimeouts() {
 		u.heartbeat = u.options.Timeouts.Heartbeat
 	}
-	if err := u.checkWrites(); err != nil {
-		return err
-	}
+	u.checkWrites()
 	if err := u.observeIdleCluster(); err != nil {
 		return err
 	}

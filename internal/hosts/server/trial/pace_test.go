@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
+	"raftsim/raft/kv"
 )
 
 func TestSplitNeedsConnectedRivalsAndNoWinner(t *testing.T) {
@@ -49,10 +50,14 @@ func TestWarmupExcludesLeadersThatDoNotLast(t *testing.T) {
 }
 
 func TestRefusalByDeposedLeaderGetsNoAdviceOnTheFile(t *testing.T) {
-	u := &Trial{file: &serverfile.File{}, client: &workload.Trial{}}
-	u.file.Client.Lines = &serverfile.Lines{}
+	file, err := serverfile.Parse("s.yaml", []byte(`{name: a, size: 3, command: [a], client: {line: `+
+		`{address: "a:1", ok: OK, write: "SET {key} {value}", read: "GET {key}"}}}`))
+	require.NoError(t, err)
+	u, response := &Trial{file: file, client: &workload.Trial{}}, &serverclient.Response{Body: []byte("ERR")}
+	read := &Exchange{node: 1, Request: kv.Request{Op: kv.Get, Key: missingKey}, Reply: serverclient.Reply{Raw: response}}
+	u.exchanges = append(u.exchanges, read)
 	u.client.Problem = workload.Problem{Step: workload.ReadOfMissingKey, Node: 1, Err: &serverclient.ResponseError{}}
-	require.ErrorContains(t, u.trialProblem(nil, nil), "client.line.missing")
+	require.ErrorContains(t, u.trialProblem(nil, nil), `set client: {"line":{"missing":`)
 	u.consensus.leaders = unstableLeaders
-	require.NotContains(t, u.trialProblem(nil, nil).Error(), "client.line.missing")
+	require.NotContains(t, u.trialProblem(nil, nil).Error(), "missing\":")
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"time"
 
 	"raftsim/internal/engine/retry"
@@ -36,6 +35,9 @@ func Check(ctx context.Context, s *server.Description, assumed server.Profile, c
 	u.symptoms.retries = &retry.Decoded{}
 	err = u.start()
 	u.noteBug(err)
+	if failed, ok := errors.AsType[*Error](err); ok {
+		failed.RejectsValues = u.rejectsValues()
+	}
 	if err == nil && u.blockedCall() != nil {
 		err = u.Failure()
 	}
@@ -50,11 +52,10 @@ func (u *Trial) start() error {
 	timing := u.file.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax + u.found.Joins.Delay
 	for u.RunFor(StartupPoll) {
-		if err := (requestedDecoding{u}).failure(); err != nil {
+		if err := cmp.Or((requestedDecoding{u}).failure(), u.learnRead()); err != nil {
 			return err
 		}
 		u.noteInstability(u.world.Now())
-		u.learnMissing()
 		u.learnEarlyAnswer()
 		n := u.suspect()
 		problem := u.diagnose(n)
@@ -81,6 +82,16 @@ func (u *Trial) start() error {
 		u.SetPhase(u.awaited())
 	}
 	return u.Failure()
+}
+
+// rejectsValues reports whether the server may take only numbers: a node that is reached and may lead does not take the
+// client's write, or reads it back as another value.
+func (u *Trial) rejectsValues() bool {
+	p := u.problem()
+	wrong, _ := errors.AsType[*workload.WrongValueError](p.Err)
+	refused := p.Step == "write" && !errors.Is(p.Err, serverclient.ErrNotSent)
+	return u.interpretsResponses() && !u.client.Done() && (u.stopwatch.followed(0) || u.undecoded() != nil) &&
+		(refused || p.Step == workload.ReadOfWrittenKey && wrong != nil && wrong.Got != "")
 }
 
 // awaited names the next sign of a working cluster.
@@ -121,18 +132,6 @@ func (u *Trial) problem() workload.Problem {
 	return u.client.Problem
 }
 
-// learnMissing accepts an error in a successful response as the server's way of reporting a missing key, if it came
-// from a node that had just served a write and a read. A bare `"success": false` could mean anything, so it is not.
-func (u *Trial) learnMissing() {
-	var response *serverclient.ResponseError
-	p := u.client.Problem
-	if u.found.Missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) ||
-		!response.Explained() {
-		return
-	}
-	u.cluster.SetMissing(response.Reason)
-}
-
 // trialProblem explains why the trial has not finished, given the suspect's ports and its incomplete reply.
 func (u *Trial) trialProblem(ports []uint16, unfinished []byte) error {
 	p := u.problem()
@@ -154,25 +153,10 @@ func (u *Trial) trialProblem(ports []uint16, unfinished []byte) error {
 	case isValue && p.Step == workload.ReadOfWrittenKey && value.Got == "":
 		return fmt.Errorf("%w\n%v had acknowledged the write of that value: either the server has a bug that loses "+
 			"writes, or the client's write and read do not match", err, p.Node)
-	case p.Step == workload.ReadOfMissingKey && isValue && missingSetting(&u.file.Client) != "":
-		return fmt.Errorf("%w; if that is the normal response, set %s: %q", err, missingSetting(&u.file.Client),
-			regexp.QuoteMeta(fmt.Sprintf("%.60s", value.Got)))
-	case p.Step != workload.ReadOfMissingKey || missingSetting(&u.file.Client) == "" ||
-		!errors.As(err, new(*serverclient.ResponseError)):
-		return err
+	case u.missingKeys(u.failedRead()) != "":
+		return fmt.Errorf("%w; if that is the normal response, set client: %s", err, u.missingKeys(u.failedRead()))
 	}
-	return fmt.Errorf("%w; if that is the normal response, set %s", err, missingSetting(&u.file.Client))
-}
-
-// missingSetting returns the key that describes the response for a missing key, or "" if the client has none.
-func missingSetting(c *serverfile.Client) string {
-	switch {
-	case c.Kind() == "" || c.Redis != nil:
-		return ""
-	case c.Lines != nil:
-		return "client.line.missing"
-	}
-	return "client." + c.Kind() + ".read.missing"
+	return err
 }
 
 // diagnose returns the reason why the check has not passed yet.

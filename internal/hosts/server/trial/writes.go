@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/internal/hosts/server"
@@ -83,7 +82,7 @@ func (d *Trial) NewWrite() kv.Request {
 
 // interpretsResponses reports whether the server file, rather than a protocol, decides what a response means.
 func (u *Trial) interpretsResponses() bool {
-	return u.file.Client.Kind() != ""
+	return u.file.Client.Kind() != "" && u.file.Client.Present()
 }
 
 // writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the
@@ -113,12 +112,11 @@ type writeCheck struct {
 	doubtful []*Exchange
 }
 
-// checkWrites writes at the leader and at each follower. It returns an error if the client takes a refusal for a
-// success, unless it only writes: it then learns the refusal, because no history depends on its having found them all.
-func (u *Trial) checkWrites() error {
+// checkWrites writes at the leader and at each follower, and learns the refusals that the client takes for successes.
+func (u *Trial) checkWrites() {
 	c := &writeCheck{trial: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
 	if c.leader == raftdef.None || !c.tryLeader() || !u.interpretsResponses() {
-		return nil
+		return
 	}
 	c.noteOnlyAccepted()
 	for _, e := range u.exchanges {
@@ -133,9 +131,17 @@ func (u *Trial) checkWrites() error {
 		}
 	}
 	if u.world.Stopped() || u.ctx.Err() != nil {
-		return nil
+		return
 	}
-	return c.conclude()
+	refusals, alike := u.Refusals(c.successes, c.doubtful, u.found)
+	u.found.Learned.Refusals, u.found.TestedWrites = refusals, true
+	u.found.DoubtsRead = u.found.DoubtsRead || refusals != nil
+	for _, e := range alike {
+		// This is no refusal: the server claims to have done something, and the scenarios check that claim.
+		if !e.leaderless && e.Request.Op == kv.Put {
+			u.found.Notef("%v, as the leader does, but the write has no effect", e)
+		}
+	}
 }
 
 // writer returns the node that is known to take writes, or [raftdef.None].
@@ -205,8 +211,9 @@ func (c *writeCheck) tryFollower(id raftdef.NodeID) {
 		c.doubtful = append(c.doubtful, e)
 	}
 	if c.trial.client.Have&capability.Reads != 0 {
-		if e := c.trial.call(id, kv.Request{Op: kv.Get, Key: server.ProbeKey}); e.Accepted() && e.Result.Value != c.latest {
-			c.doubtful = append(c.doubtful, e)
+		read := c.trial.call(id, kv.Request{Op: kv.Get, Key: server.ProbeKey})
+		if read.Accepted() && !serverclient.IsValue(read.Result.Value) {
+			c.trial.found.DoubtsRead = true
 		}
 	}
 	if c.trial.client.Have&capability.CAS != 0 && !effective {
@@ -235,57 +242,4 @@ func (c *writeCheck) change(id raftdef.NodeID, q kv.Request) (e *Exchange, effec
 		c.latest = q.Value
 	}
 	return e, effective
-}
-
-// conclude describes the refusals among the doubtful responses. A response that equals a success is no refusal: the
-// server claims to have done something, and the scenarios check that claim.
-func (c *writeCheck) conclude() error {
-	var items, examples []string
-	var refusals []serverclient.Refusal
-	for _, e := range c.doubtful {
-		refusal, ok := c.distinguish(e)
-		if !ok && !e.leaderless && e.Request.Op == kv.Put {
-			c.trial.found.Notef("%s, as the leader does, but the write has no effect", e.describe())
-		}
-		if ok && !slices.Contains(refusals, refusal) {
-			refusals, items = append(refusals, refusal), append(items, refusal.String())
-			examples = append(examples, e.describe())
-		}
-	}
-	if refusals == nil {
-		return nil
-	}
-	line := "unknown: [" + strings.Join(items, ", ") + "]"
-	if !c.trial.file.Client.WriteOnly() {
-		return c.trial.errorf("the client of %s treats a refusal as a success:\n    %s\n"+
-			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
-			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
-	}
-	c.trial.found.Notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
-	return c.trial.cluster.SetRefusals(refusals)
-}
-
-func (c *writeCheck) distinguish(e *Exchange) (serverclient.Refusal, bool) {
-	s := serverclient.Successes{}
-	for _, op := range []kv.Op{kv.Put, kv.Get, kv.CAS} {
-		s.Others = append(s.Others, c.successes[op]...)
-	}
-	if e.Request.Op == kv.Put { // only writes were repeated, to show what varies
-		s.Alike = c.successes[kv.Put]
-	}
-	for _, p := range c.trial.file.Layout.All(c.trial.file.StartupNodes()) {
-		s.Names = append(s.Names, p.Names()...)
-	}
-	if e.Raw == nil || len(c.successes[e.Request.Op]) == 0 {
-		return serverclient.Refusal{}, false
-	}
-	return s.Distinguish(e.Raw)
-}
-
-func (e *Exchange) describe() string {
-	operation := map[kv.Op]string{kv.Put: "write", kv.Get: "read", kv.CAS: "cas"}[e.Request.Op]
-	if e.leaderless {
-		return fmt.Sprintf("before the first election, %v answers a %s with %v", e.node, operation, e.Raw)
-	}
-	return fmt.Sprintf("%v, a follower, answers a %s with %v", e.node, operation, e.Raw)
 }

@@ -181,6 +181,9 @@ func serveClients() {
 		store = terseStore{}
 	}
 	check(rpc.RegisterName("Store", store))
+	if has("json") {
+		check(http.Serve(l, http.HandlerFunc(serveJSON)))
+	}
 	if has("http") || has("boards") {
 		check(http.Serve(l, routes()))
 	}
@@ -236,6 +239,34 @@ func routes() *http.ServeMux {
 	route("POST /counter/{key}", "incr")
 	route("GET /counter/{key}", "count")
 	return mux
+}
+
+// serveJSON refuses requests with status 200. With the quirk hint, a follower names the leader in every response.
+func serveJSON(w http.ResponseWriter, r *http.Request) {
+	q := Request{Op: strings.TrimPrefix(r.URL.Path, "/"), Key: r.URL.Query().Get("key")}
+	valid := q.Op == "get" || q.Op == "set" && json.NewDecoder(r.Body).Decode(&q) == nil
+	if _, err := strconv.Atoi(q.Value); !valid || q.Op == "set" && has("numbers") && err != nil {
+		w.WriteHeader(http.StatusBadRequest)
+		return
+	}
+	a := submit(q)
+	body := map[string]any{"value": a.Value}
+	switch missing := a.OK && a.Value == ""; {
+	case q.Op == "set":
+		body = map[string]any{"stored": a.OK}
+	case missing && has("phantom"):
+		body["value"] = apply(Request{Key: "k1"})
+	case missing && has("missing-crashes"):
+		w.WriteHeader(http.StatusInternalServerError)
+	case missing && has("missing-is-error"):
+		body["error"] = "no entry for " + q.Key
+	case a.Value == "" && has("bare"):
+		body["ok"] = false
+	}
+	if has("hint") && (!elected || !a.OK) {
+		body["leader"] = "n1"
+	}
+	check(json.NewEncoder(w).Encode(body))
 }
 
 func serveLines(c net.Conn) {

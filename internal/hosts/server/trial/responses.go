@@ -1,0 +1,107 @@
+package trial
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft/kv"
+)
+
+// This file learns the keys that describe a client's responses, whether its requests were declared or guessed.
+
+// Names returns the names of the nodes, which any response may mention.
+func (d *Trial) Names() (names []string) {
+	for _, p := range d.file.Layout.All(d.file.StartupNodes()) {
+		names = append(names, p.Names()...)
+	}
+	return names
+}
+
+// Refusals returns descriptions that tell doubtful responses from the successes, and notes them in a profile. It also
+// returns the doubtful exchanges that look like a success. The first successes of an operation show its varying parts.
+func (d *Trial) Refusals(
+	successes map[kv.Op][]*serverclient.Response, doubtful []*Exchange, found *server.Profile,
+) (refusals []serverfile.Match, alike []*Exchange) {
+	s := serverclient.Successes{
+		Names: d.Names(), Others: slices.Concat(successes[kv.Put], successes[kv.Get], successes[kv.CAS]),
+	}
+	for _, e := range doubtful {
+		own := successes[e.Request.Op]
+		if e.Raw == nil || own == nil || serverfile.MatchesAny(refusals, e.Raw.Status, e.Raw.Body) {
+			continue
+		}
+		s.Alike = own[:min(len(own), leaderWrites)]
+		var items []string
+		for _, refusal := range s.Distinguish(e.Raw) {
+			refusals, items = append(refusals, refusal), append(items, refusal.String())
+		}
+		if items == nil {
+			alike = append(alike, e)
+		} else {
+			found.Notef("%v, which is a refusal; assuming client: {unknown: [%s]}", e, strings.Join(items, ", "))
+		}
+	}
+	return refusals, alike
+}
+
+func (e *Exchange) String() string {
+	text := fmt.Sprintf("%v answers a %s with %v", e.node, serverclient.OperationOf(e.Request.Op), e.Raw)
+	if e.leaderless {
+		return "before the first election, " + text
+	}
+	return text
+}
+
+// failedRead returns the read at which the trial's client has got furthest, or nil. The node has just taken its writes,
+// and for a missing key it has also served a read, so the response is no refusal.
+func (u *Trial) failedRead() *Exchange {
+	p := u.client.Problem
+	isRead := p.Step == workload.ReadOfWrittenKey || p.Step == workload.ReadOfMissingKey
+	for _, e := range slices.Backward(u.exchanges) {
+		if isRead && e.node == p.Node && e.Request.Op == kv.Get && e.Raw != nil &&
+			(e.Request.Key == missingKey) == (p.Step == workload.ReadOfMissingKey) {
+			return e
+		}
+	}
+	return nil
+}
+
+// missingKeys returns the keys with which the client would take the response to a read for that to a missing key. It
+// returns "" for a value that was written to another key, which is a bug.
+func (u *Trial) missingKeys(e *Exchange) string {
+	client := &u.file.Client
+	if e == nil || e.Request.Key != missingKey || client.Redis != nil || serverclient.IsValue(e.Result.Value) ||
+		client.Operations()[serverfile.OpRead].Read.Missing != nil {
+		return ""
+	}
+	read := serverclient.DeclaredRead(client)
+	return read.WithMissing(serverfile.OpRead, client, e.Reply, missingKey, u.Names()).JSON()
+}
+
+// learnRead adds the place of the value, or the response for a missing key, if the read fails for lack of that key.
+func (u *Trial) learnRead() error {
+	e, client := u.failedRead(), &u.file.Client
+	if e == nil || u.client.Done() {
+		return nil
+	}
+	// An error without a reason may be a crash of the handler, which can also happen to a key that exists.
+	if keys := u.missingKeys(e); keys != "" && (e.Raw.OK() || e.Raw.SaysMissing()) {
+		u.found.DoubtsRead, u.found.BareMissing = true, !e.Raw.SaysMissing()
+		return u.cluster.Assume(keys, "the read of a missing key returns %v", e.Raw)
+	}
+	read := client.Operations()[serverfile.OpRead]
+	if e.Request.Key == missingKey || read.Line != nil || read.Read.Value.Text != "" {
+		return nil
+	}
+	value := u.cluster.Sent(workload.TrialValue)
+	located := serverclient.DeclaredRead(client).Locate(serverfile.OpRead, e.Raw, e.Request.Key, value)
+	if located == nil || e.Result.Value == workload.TrialValue {
+		return nil
+	}
+	return u.cluster.Assume(located[0].JSON(), "a read returns %v", e.Raw)
+}
