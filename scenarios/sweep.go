@@ -79,6 +79,7 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 		o.Execute = func(_ uint64, f File, seed uint64, o Options) Result { return f.Run(seed, o) }
 	}
 	s.runs, s.unchecked = map[string]uint64{}, map[string]map[string]uint64{}
+	s.early, s.unverified = map[uint64]Result{}, map[uint64]Result{}
 	s.todo = newQueue(jobs, o.Turns)
 	s.room = sync.NewCond(&s.mu)
 	var done sync.WaitGroup
@@ -97,6 +98,7 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 					break
 				}
 				if o.Verify != nil {
+					s.hold(t.place, &r)
 					o.Verify(ctx, t.place, t.file, &r)
 				}
 				if r.Verdict == Pass {
@@ -109,7 +111,8 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 	}
 	abandon.Do(ctx, done.Wait)
 	s.summary.Interrupted = !s.close()
-	for _, place := range slices.Sorted(maps.Keys(s.early)) { // finished behind an abandoned run
+	maps.Copy(s.early, s.unverified)
+	for _, place := range slices.Sorted(maps.Keys(s.early)) { // abandoned in Verify, or finished behind an abandoned run
 		s.report(s.early[place])
 	}
 	if !s.summary.Interrupted {
@@ -130,12 +133,13 @@ type sweep struct {
 	mu   sync.Mutex
 	room *sync.Cond
 	todo *queue
-	// taken and delivered count tasks; early has the results that came before their turn.
-	taken, delivered uint64
-	early            map[uint64]Result
-	stopped, empty   bool
-	each             func(Result)
-	summary          Summary
+	// taken and delivered count tasks. early has the results that wait for their turn, and unverified the violations
+	// that are in Verify.
+	taken, delivered  uint64
+	early, unverified map[uint64]Result
+	stopped, empty    bool
+	each              func(Result)
+	summary           Summary
 	// closed is set once the results are final. An abandoned run may still end later.
 	closed bool
 	// runs counts the runs of each file, and unchecked those that could not make a check.
@@ -165,16 +169,23 @@ func (s *sweep) take(workers int) (task, bool) {
 	return task{s.taken - 1, file, seed}, true
 }
 
-// deliver hands on a result, and those that waited for it.
+// hold keeps a violation, which is reported even if its Verify is abandoned.
+func (s *sweep) hold(place uint64, r *Result) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r.Verdict == Violation && !s.closed {
+		s.unverified[place] = verdict.Unrepeated(*r)
+	}
+}
+
+// deliver reports a result in its turn, and the results that waited for it.
 func (s *sweep) deliver(place uint64, r Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
 		return
 	}
-	if s.early == nil {
-		s.early = map[uint64]Result{}
-	}
+	delete(s.unverified, place)
 	s.early[place] = r
 	for {
 		r, ok := s.early[s.delivered]

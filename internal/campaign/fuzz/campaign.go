@@ -50,8 +50,9 @@ type Campaign struct {
 	// found is set when First or a hang has ended the campaign.
 	found bool
 	// unsaved counts, by verdict, the failures that finished behind a canceled run: the results file has no place for
-	// these.
-	unsaved map[scenarios.Verdict]uint64
+	// these. unsavedWarnings has their warnings.
+	unsaved         map[scenarios.Verdict]uint64
+	unsavedWarnings triage.Account
 }
 
 // Observer follows a [Campaign]. Its methods are called one at a time.
@@ -101,6 +102,9 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 			c.Violated(r)
 		}
 		sampler.Verify(running, index, file, r)
+		if running.Err() != nil {
+			*r = verdict.Unrepeated(*r)
+		}
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered
 	err := Run(starting, o, func(p *Played) bool {
@@ -182,6 +186,7 @@ func (c *Campaign) unordered(p *Played) {
 		c.outcome.Abandoned = append(c.outcome.Abandoned, *p)
 	case triage.Failed(r):
 		c.unsaved[r.Verdict]++
+		c.unsavedWarnings.AddNotices(r.Warnings)
 		c.Report.Assertions.Add(r.Assertions)
 		c.progress.Runs++
 		c.Observer.Advanced(c.progress)
@@ -267,5 +272,6 @@ func (c *Campaign) end(ctx context.Context, seedsRemain bool) {
 		ended = Interrupted
 	}
 	c.outcome.Interrupted, c.outcome.Unsaved, c.outcome.Err = interrupted, unsaved, cmp.Or(c.err, c.Log.End(ended))
+	c.Report.addAccount(&c.Log.header, &c.unsavedWarnings)
 	c.Report.addAccount(&c.Log.header, c.Log.account)
 }

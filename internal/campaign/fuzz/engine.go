@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"raftsim/internal/campaign/fuzz/coverage"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
@@ -108,6 +109,7 @@ func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	e := &engine{o: o, strategy: s, each: each, made: o.Start, delivered: o.Start, early: map[uint64]done{}}
+	e.unverified = map[uint64]done{}
 	e.turn = sync.NewCond(&e.mu)
 	if g, ok := s.(*guided); ok {
 		e.saved = g.added
@@ -122,6 +124,8 @@ func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 	abandon.Do(ctx, workers.Wait)
 	e.mu.Lock() // an abandoned run may still end
 	defer e.mu.Unlock()
+	maps.Copy(e.early, e.unverified)
+	e.deliverInOrder()
 	if o.Unordered != nil && !e.over {
 		for _, place := range slices.Sorted(maps.Keys(e.early)) {
 			o.Unordered(e.played(new(e.early[place])))
@@ -161,9 +165,10 @@ type engine struct {
 
 	mu   sync.Mutex
 	turn *sync.Cond
-	// made and delivered count worlds, early has those that were played before their turn.
-	made, delivered uint64
-	early           map[uint64]done
+	// made and delivered count runs. early has the runs that wait for their turn. unverified has the violations that
+	// are in Verify, which are delivered even if that call is abandoned.
+	made, delivered   uint64
+	early, unverified map[uint64]done
 	// over is set when no more results are wanted, and canceled once a run has been abandoned.
 	over, canceled bool
 	// ready are worlds that nobody plays yet; empty says that no more are made.
@@ -194,6 +199,11 @@ func (e *engine) work(ctx context.Context) {
 			e.turn.Broadcast()
 			e.mu.Unlock()
 			return
+		}
+		if r.Verdict == scenarios.Violation {
+			e.mu.Lock()
+			e.unverified[w.place] = done{world: w, result: verdict.Unrepeated(r)}
+			e.mu.Unlock()
 		}
 		if e.o.Verify != nil {
 			e.o.Verify(ctx, w.place, w.file, &r)
@@ -242,11 +252,17 @@ func (e *engine) makeNext() {
 	e.ready = append(e.ready, w)
 }
 
-// deliver takes in what was played, and hands on what has its turn.
+// deliver accepts the final result of a run.
 func (e *engine) deliver(d done) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	delete(e.unverified, d.place)
 	e.early[d.place] = d
+	e.deliverInOrder()
+}
+
+// deliverInOrder passes on the results whose turn has come. The caller holds the lock.
+func (e *engine) deliverInOrder() {
 	for !e.over {
 		d, ok := e.early[e.delivered]
 		if !ok || d.canceled {

@@ -75,8 +75,13 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 	if !passed && !a.Generated && !a.BuiltIn {
 		a.addIdle(r, plan)
 	}
-	for i, line := range r.Warnings {
-		if !slices.Contains(r.Warnings[:i], line) {
+	a.AddNotices(r.Warnings)
+}
+
+// AddNotices counts the [scenarios.Result].Warnings of one run.
+func (a *Account) AddNotices(warnings []string) {
+	for i, line := range warnings {
+		if !slices.Contains(warnings[:i], line) {
 			addTo(&a.Warned, line, 1)
 		}
 	}

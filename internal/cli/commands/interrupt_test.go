@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,12 +18,15 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/activity"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // sharedBuffer collects the output of a command and of its progress line.
@@ -99,4 +103,101 @@ func TestRecordingOfEndlessElectionsIsBounded(t *testing.T) {
 	file.Run(1, recorder.Listen(scenarios.Options{StopAtEvent: 150_000}))
 	require.Less(t, len(recorder.Events), 60_000)
 	require.Positive(t, recorder.Place(149_500))
+}
+
+// slowBoot returns a costly subject that calls wait whenever n1 boots.
+func slowBoot(wait func()) *subject.Subject {
+	under := mine("v1")
+	under.Declared = new(under.Capabilities())
+	under.Declared.Have |= capability.Costly
+	boot := under.Boot
+	under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+		if id == 1 {
+			wait()
+		}
+		return boot(id, env, o)
+	}
+	return under
+}
+
+func TestInterruptKeepsAFailureThatIsBeingRepeated(t *testing.T) {
+	for _, line := range []string{
+		"run early.yaml", "run early.yaml --first", "run early.yaml --details", "run early.yaml --json",
+		"fuzz early.yaml --deadlines --out night.jsonl", "fuzz early.yaml --deadlines --time 1s",
+	} {
+		// The repetition either ends in time, or is abandoned.
+		for _, delay := range []time.Duration{abandon.Grace / 2, time.Hour} {
+			inFolder(t, map[string]string{"early.yaml": tooEarly})
+			synctest.Test(t, func(t *testing.T) {
+				ctx, interrupt := context.WithCancel(t.Context())
+				defer interrupt()
+				var out bytes.Buffer
+				s, boots := console.Streams{Out: &out, Err: &out, Still: true}, 0
+				s.ResultDir, s.Subject = "cache", slowBoot(func() {
+					if boots++; boots != 2 {
+						return
+					}
+					if strings.Contains(line, "--time") {
+						time.Sleep(time.Second + overtime)
+					} else {
+						interrupt()
+					}
+					select {
+					case <-time.After(delay):
+					case <-t.Context().Done():
+					}
+				})
+				code := Execute(abandon.After(ctx, abandon.Grace), strings.Fields(line+" --workers 1"), s)
+				require.Equal(t, console.ExitViolation, code, "%s\n%s", line, &out)
+				require.Contains(t, out.String(), "not yet repeated", line)
+				require.Len(t, load.Memory(s).Load().Findings, 1, line)
+			})
+			if strings.Contains(line, "--out") {
+				require.Contains(t, contentOf(t, "night.jsonl"), "leader-elected")
+			}
+		}
+	}
+	require.NotContains(t, exits(t, console.ExitViolation, "run early.yaml"), "not yet repeated")
+}
+
+func TestInterruptKeepsAFailureBehindAStuckRun(t *testing.T) {
+	inFolder(t, map[string]string{"early.yaml": tooEarly})
+	for _, line := range []string{"run early.yaml --seeds 1..2", "fuzz early.yaml --deadlines --count 2"} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer time.AfterFunc(time.Minute, interrupt).Stop()
+			var out bytes.Buffer
+			var boots atomic.Int64
+			s := console.Streams{Out: &out, Err: &out, Still: true}
+			s.Subject = slowBoot(func() {
+				if boots.Add(1) != 2 {
+					<-t.Context().Done()
+				}
+			})
+			code := Execute(abandon.After(ctx, abandon.Grace), strings.Fields(line+" --workers 2"), s)
+			require.Equal(t, console.ExitViolation, code, "%s\n%s", line, &out)
+			require.Contains(t, out.String(), "not yet repeated", line)
+		})
+	}
+}
+
+func TestInterruptAtAnyRunAfterAFailureKeepsItAndItsCause(t *testing.T) {
+	inFolder(t, map[string]string{"s.yaml": slowFailover})
+	for last, reached := 2, true; reached; last++ {
+		ctx, interrupt := context.WithCancel(t.Context())
+		var out bytes.Buffer
+		s, boots := console.Streams{Out: &out, Err: &out, Still: true}, 0
+		s.Subject = slowBoot(func() {
+			if boots++; boots == last {
+				interrupt()
+			}
+		})
+		code := Execute(ctx, strings.Fields("run s.yaml --seed 1 --first --workers 1"), s)
+		reached = ctx.Err() != nil
+		interrupt()
+		require.Equal(t, console.ExitViolation, code, out.String())
+		if needs := regexp.MustCompile("needs: .*").FindString(out.String()); needs != "" || !reached {
+			require.Contains(t, needs, "crash", "interrupted at boot %d:\n%s", last, &out)
+		}
+	}
 }
