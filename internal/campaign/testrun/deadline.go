@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -20,6 +21,8 @@ type deadline struct {
 	mu sync.Mutex
 	// failures holds the text of each failure so far.
 	failures []string
+	// unrepeated describes the latest violation. It stands in for failures if the first repetition is stuck.
+	unrepeated atomic.Pointer[string]
 	// unstarted names the tests for which no time was left.
 	unstarted []string
 }
@@ -79,6 +82,9 @@ func (d *deadline) remember(failure string) {
 func (d *deadline) printFailures() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if latest := d.unrepeated.Load(); latest != nil && d.failures == nil {
+		d.failures = []string{*latest}
+	}
 	if len(d.failures) > 0 {
 		fmt.Printf("a run is still in progress at -timeout; the failures before it:\n%s\n", strings.Join(d.failures, "\n"))
 	}

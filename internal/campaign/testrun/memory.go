@@ -1,6 +1,7 @@
 package testrun
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path"
@@ -46,22 +47,26 @@ func (r *Runner) ShareWith(m *Memory, seedFlag string) {
 
 var testBuild = sync.OnceValue(buildsum.Executable)
 
-// remember saves the failures of a campaign at once, because the test binary may be interrupted later.
-func (r *Runner) remember(t *testing.T, campaign *assess.Runner) {
+// remember saves the failures of a campaign before they are explained, because an interrupt kills the test binary.
+// saveAgain puts them into the order of the digest, once that has them.
+func (r *Runner) remember(t *testing.T, campaign *assess.Runner) (saveAgain func()) {
 	m := r.memory
-	if m == nil || m.dir == "" || !t.Failed() || gotrace.Wanted() || m.program() == "" {
-		return
+	if m == nil || m.dir == "" || gotrace.Wanted() {
+		return func() {}
 	}
 	found, err := recall.FindingsOfTest(campaign, r.Subject, r.Root)
+	if len(found) == 0 && err == nil || m.program() == "" {
+		return func() {}
+	}
 	for _, f := range found {
 		f.Build = r.Subject.String() + " in go test " + testBuild()
 		m.add(f)
 	}
-	if err == nil && len(found) > 0 {
-		err = m.save(r.Digest)
-	}
-	if err != nil {
-		t.Logf("this failure cannot be saved in the cache, so replay and retest need the name of a run: %v", err)
+	err = errors.Join(err, m.save(r.Digest))
+	return func() {
+		if err := cmp.Or(err, m.save(r.Digest)); err != nil {
+			t.Logf("this failure cannot be saved in the cache, so replay and retest need the name of a run: %v", err)
+		}
 	}
 }
 
