@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -148,7 +149,7 @@ func TestRepeatingTheFailedSeedsKeepsTheRateOfTheBuild(t *testing.T) {
 }
 
 func TestRateIsMeasuredInTheScenarioThatFailed(t *testing.T) {
-	for work, want := range map[int64]retest.Rate{1: {Failed: 3, Runs: 5}, 1 << 40: {Failed: 3, Runs: 4}} {
+	for cost, want := range map[time.Duration]retest.Rate{1: {Failed: 3, Runs: 5}, time.Second: {Failed: 2, Runs: 3}} {
 		f := finding(scenarios.Fuzz, "panic", 1)
 		f.Rate = retest.Rate{Failed: 1, Runs: 1}
 		saved := (&retest.Loader{Scenario: scenarios.Load}).Remembered(f)
@@ -156,13 +157,13 @@ func TestRateIsMeasuredInTheScenarioThatFailed(t *testing.T) {
 		require.Equal(t, "fuzz-7", saved.Examples[0].File.With(8).Name)
 
 		var o scenarios.Options
+		var used time.Duration
 		o.Elsewhere = func(path string, _ []byte, seed uint64, _ scenarios.Options) scenarios.Result {
 			require.Equal(t, "seed-7:fuzz", path)
-			r := violation(path, []string{"panic", "halt"}[seed%2], seed)
-			r.Work = work
-			return r
+			used += cost
+			return violation(path, []string{"panic", "halt"}[seed%2], seed)
 		}
-		retest.Measure(t.Context(), []*retest.Finding{f}, o)
+		retest.Measure(t.Context(), []*retest.Finding{f}, o, func() time.Duration { return used })
 		require.Equal(t, want, f.Rate)
 	}
 }

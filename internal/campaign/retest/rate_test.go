@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -46,9 +47,9 @@ func TestRiskIsAtMostOnePercent(t *testing.T) {
 		for _, runs := range []uint64{1, 2, 3, 4, 5, 10, 20, 50, 100, 250} {
 			check(max(oneIn, runs), func(r Rate) bool { return r.Runs < runs })
 		}
-		for affordable := range uint64(sampleRuns) {
-			check(oneIn, func(r Rate) bool { return r.wantsRun(r.Runs <= affordable) })
-			check(oneIn, func(r Rate) bool { return r.wantsRun(r.Runs <= affordable) && r != steadyStall })
+		// The budget of a measurement lasts for more failing runs than passing ones, which take longer.
+		for budget := range uint64(3 * sampleRuns) {
+			check(oneIn, func(r Rate) bool { return r.Runs < sampleRuns && r.Failed-1+3*(r.Runs-r.Failed) < budget })
 		}
 	}
 	require.Greater(t, worst, 0.009, "a retest makes more runs than the promise needs")
@@ -101,7 +102,7 @@ func TestSimulatedBugsAreRarelyGone(t *testing.T) {
 			failed.File = path
 			f := &Finding{Runs: []FailedRun{RunOf(&failed, file, under)}, Check: failed.Property}
 			build++
-			Measure(t.Context(), []*Finding{f}, o)
+			Measure(t.Context(), []*Finding{f}, o, func() time.Duration { return 0 })
 			require.EqualValues(t, sampleRuns, f.Rate.Runs)
 			build++
 			f.Examples = []Example{{File: file, Seeds: []uint64{1}}}
@@ -109,5 +110,24 @@ func TestSimulatedBugsAreRarelyGone(t *testing.T) {
 		}
 		t.Logf("1 in %d: %v", oneIn, answers)
 		require.GreaterOrEqual(t, answers[StillFails], bugs*99/100)
+	}
+}
+
+func TestFindingsShareOneBudgetOfCPUTime(t *testing.T) {
+	var used time.Duration
+	var o scenarios.Options
+	o.Elsewhere = func(string, []byte, uint64, scenarios.Options) scenarios.Result {
+		used += measureBudget / 6
+		return passed()
+	}
+	var findings []*Finding
+	for _, wall := range []time.Duration{2 * measureBudget, 0, 0, 0} {
+		failed := ended(scenarios.Violation, savedID)
+		failed.File, failed.Wall = "leader-failure", wall
+		findings = append(findings, &Finding{Runs: []FailedRun{RunOf(&failed, scenariotest.Parse(t, failover), nil)}})
+	}
+	Measure(t.Context(), findings, o, func() time.Duration { return used })
+	for i, want := range []Rate{{}, {1, 5}, {1, 4}, {}} {
+		require.Equal(t, want, findings[i].Rate, "finding %d", i)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -158,6 +159,30 @@ func TestInterruptKeepsAFailureThatIsBeingRepeated(t *testing.T) {
 		}
 	}
 	require.NotContains(t, exits(t, console.ExitViolation, "run early.yaml"), "not yet repeated")
+}
+
+func TestFailureIsSavedAndPrintedBeforeItIsMeasured(t *testing.T) {
+	for _, interrupts := range []bool{false, true} {
+		inFolder(t, map[string]string{"early.yaml": tooEarly})
+		synctest.Test(t, func(t *testing.T) {
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			var out bytes.Buffer
+			s := console.Streams{Out: &out, Err: &out, Still: true}
+			saved := func() []*retest.Finding { return load.Memory(s).Load().Findings }
+			s.ResultDir, s.Subject = "cache", slowBoot(func() {
+				if strings.Contains(out.String(), "\nFAIL: ") && len(saved()) == 1 && interrupts {
+					interrupt()
+					<-t.Context().Done()
+				}
+			})
+			code := Execute(abandon.After(ctx, abandon.Grace), strings.Fields("run early.yaml --first --workers 1"), s)
+			require.Equal(t, console.ExitViolation, code, out.String())
+			require.Equal(t, interrupts, ctx.Err() != nil, "no run has followed the verdict")
+			require.Len(t, saved(), 1)
+			require.Equal(t, !interrupts, saved()[0].Rate.Measured().Known())
+		})
+	}
 }
 
 func TestInterruptKeepsAFailureBehindAStuckRun(t *testing.T) {

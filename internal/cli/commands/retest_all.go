@@ -35,8 +35,9 @@ type retester struct {
 	results []retest.Result
 	// kept counts the regression tests that were written, and notKept the findings for which that has failed.
 	kept, notKept uint64
-	// updates record the answers in the last result.
+	// updates record the answers in the last result, and add the new findings, which are also in found.
 	updates []func(*recall.Result)
+	found   []*retest.Finding
 }
 
 func retestAll(ctx context.Context, s console.Streams, paths []string, f *retestFlags) error {
@@ -67,6 +68,7 @@ func retestAll(ctx context.Context, s console.Streams, paths []string, f *retest
 		return err
 	}
 	r.printTotals(ctx, d)
+	render.Measure(ctx, s, r.found, r.o.Run)
 	return console.End(console.ExitOf(d))
 }
 
@@ -147,7 +149,7 @@ func (r *retester) answer(ctx context.Context, f *retest.Finding, x *retest.Test
 		}
 	})
 	if f.Runs != nil {
-		r.note(ctx, f, result, len(kept) > 0 && notKept == nil)
+		r.note(f, result, len(kept) > 0 && notKept == nil)
 	}
 	return err
 }
@@ -165,7 +167,7 @@ func (r *retester) title(f *retest.Finding) string {
 
 // note prepares the update of the last result for an answer. Another failure becomes a finding. So does the same
 // failure in a further scenario, which may have a second bug and needs its own proof of a fix.
-func (r *retester) note(ctx context.Context, f *retest.Finding, result *retest.Result, kept bool) {
+func (r *retester) note(f *retest.Finding, result *retest.Result, kept bool) {
 	var found []*retest.Finding
 	if failed := result.Failed; failed != nil && failed.Verdict == scenarios.Violation {
 		repeated := func(e retest.Example) bool { return e.Once && e.File.Path == failed.File }
@@ -173,7 +175,7 @@ func (r *retester) note(ctx context.Context, f *retest.Finding, result *retest.R
 			run := retest.RunOf(failed, result.File, r.s.Subject)
 			run.SaveBase(r.s.Subject)
 			found = append(found, &retest.Finding{Runs: []retest.FailedRun{run}, Build: load.Build(r.s)})
-			retest.Measure(ctx, found, r.o.Run)
+			r.found = append(r.found, found...)
 		}
 	}
 	r.updates = append(r.updates, func(last *recall.Result) {

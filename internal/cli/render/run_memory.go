@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -11,8 +12,9 @@ import (
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/cputime"
 	"raftsim/scenarios"
 )
 
@@ -36,30 +38,18 @@ func (r *Runner) leadWith(run *scenarios.Result) {
 	}
 }
 
-// findings returns the new findings, each with its rate in its own scenario.
-func (r *Runner) findings() []*retest.Finding {
-	found := recall.FindingsOfRuns(r.campaign.Assessment, r.s.Subject)
-	leading := r.campaign.Leading()
-	atOnce := leading != nil && r.campaign.EndsAtPanic(leading.Example)
-	if !atOnce && r.campaign.Seeds == nil && r.s.Subject.Capabilities().Has(capability.Costly) {
-		defer r.s.Busy("measuring how often each failure occurs")()
-		retest.Measure(r.ctx, found, r.options)
+// remember saves the result with its whole report, and returns the new findings.
+func (r *Runner) remember(interrupted bool, d obligation.Decision) []*retest.Finding {
+	if !r.memory.Enabled() || r.campaign.Summary.Runs == 0 {
+		return nil
 	}
+	found := recall.FindingsOfRuns(r.campaign.Assessment, r.s.Subject)
 	for _, u := range r.campaign.Unreached() {
 		found = append(found, retest.StateFinding(u))
 	}
 	for _, f := range found {
 		f.Reported = true
 	}
-	return found
-}
-
-// remember saves the result with its whole report.
-func (r *Runner) remember(interrupted bool, d obligation.Decision) {
-	if !r.memory.Enabled() || r.campaign.Summary.Runs == 0 {
-		return
-	}
-	found := r.findings()
 	var text, records bytes.Buffer
 	whole := *r
 	whole.f.JSON, r.table.remembered = false, true
@@ -88,6 +78,25 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) {
 	for _, f := range forgotten {
 		r.s.Sayf("forgetting the earlier %s of %s, which was edited or removed\n", f.Runs[0].ID(), f.Outdated)
 	}
+	return found
+}
+
+// Measure adds to saved findings how often each occurs. A command calls it last, so that it delays no output, and an
+// interrupt loses only the measurement.
+func Measure(ctx context.Context, s console.Streams, found []*retest.Finding, o scenarios.Options) {
+	s.Still = s.Still || !s.Live // the verdict stays the last line
+	defer s.Busy("measuring how often each failure occurs")()
+	abandon.Do(ctx, func() { retest.Measure(ctx, found, o, cputime.Total) })
+	if len(found) == 0 || ctx.Err() != nil {
+		return
+	}
+	save(s, nil, func(last *recall.Result) {
+		for _, f := range found {
+			if stored := last.Find(f); stored != nil {
+				stored.Rate, stored.Measured, stored.Steps = f.Rate, f.Measured, f.Steps
+			}
+		}
+	})
 }
 
 // remember adds the findings of a campaign to the last result.

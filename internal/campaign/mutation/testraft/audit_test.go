@@ -46,7 +46,4 @@ func BenchmarkAudit(b *testing.B) {
 }
 
 // cpuTime returns the CPU time of this process and of its children that have ended.
-func cpuTime() time.Duration {
-	children := cputime.Children()
-	return cputime.Used() + children.User + children.System
-}
+var cpuTime = cputime.Total
