@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -48,6 +49,13 @@ func TestHabits(t *testing.T) {
 	t.Run("a failed start-up names read-only paths", func(t *testing.T) {
 		_, err := project.Open(file("name: s\ncommand: [/bin/mkdir, /var/lib/raft_data]"))
 		require.ErrorContains(t, err, "read-only paths: /var/lib/raft_data (see data)")
+	})
+	t.Run("a failed rename from /tmp names the line that allows it", func(t *testing.T) {
+		_, err := project.Open(file(httpStore), "-bug=temp-in-tmp")
+		require.Error(t, err)
+		line := regexp.MustCompile(`another file system: /tmp \(add (.*)\)`).FindStringSubmatch(err.Error())
+		require.NotNil(t, line, err)
+		requirePass(t, scenariotest.Play(t, faultFree, open(t, file(httpStore+line[1]), "-bug=temp-in-tmp")))
 	})
 	t.Run("a server in the background", func(t *testing.T) {
 		_, err := project.Open(file("name: s\ncommand: [/bin/sh, -c, 'sleep 100 &']"))

@@ -107,8 +107,8 @@ func describeExits(h *host, r *hostRecord) string {
 
 // Obstacles names what the hosts have tried in vain, with the key of the server file that may help.
 func (d *TrialCluster) Obstacles() string {
-	var refused, unreachable, unresolved, readOnly, exits []string
-	remedy := "check the ports"
+	var refused, unreachable, unresolved, readOnly, crossed, exits []string
+	remedy, mountRemedy := "check the ports", ""
 	for _, h := range d.hosts() {
 		for _, address := range h.machine.Kernel.Refused() {
 			if d.listens(h, address) {
@@ -128,6 +128,12 @@ func (d *TrialCluster) Obstacles() string {
 		}
 		unresolved = append(unresolved, h.machine.Kernel.Unresolved()...)
 		readOnly = append(readOnly, h.machine.Kernel.ReadOnlyPaths()...)
+		if mount := h.machine.Kernel.CrossedMount(); mount != "" {
+			crossed, mountRemedy = []string{mount}, "add data: ["+mount+"]"
+			if len(h.spec.Data) > 0 {
+				mountRemedy = "add it to data"
+			}
+		}
 		r := d.cluster.record(h.spec)
 		if r.lastExit != nil && (r.exits > 1 || r.final != nil && r.final.Exit.Code != 0) {
 			exits = append(exits, "\n"+describeExits(h, r))
@@ -137,6 +143,7 @@ func (d *TrialCluster) Obstacles() string {
 	return obstacle("refused connections", refused, remedy) +
 		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
 		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
+		obstacle("failed renames to the disk from another file system", crossed, mountRemedy) +
 		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
 }
 

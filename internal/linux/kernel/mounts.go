@@ -209,6 +209,9 @@ func (h *Host) dataDirs() []string {
 // ReadOnlyPaths returns the first few paths that guests could not create or write because they are read-only.
 func (h *Host) ReadOnlyPaths() []string { return h.fs.Refused() }
 
+// CrossedMount returns the mount point in memory from which a guest could not rename a file to the disk, or "".
+func (h *Host) CrossedMount() string { return h.fs.CrossedMount }
+
 func (h *Host) systemFiles() map[string]string {
 	hosts := map[string]netip.Addr{}
 	if h.config.Addr.IsValid() {

@@ -129,6 +129,9 @@ func (*Host) Peek(string, int64) []byte { return nil }
 // ReadOnlyPaths returns the paths that guests could not write.
 func (*Host) ReadOnlyPaths() []string { return nil }
 
+// CrossedMount returns the mount point from which a rename has failed.
+func (*Host) CrossedMount() string { return "" }
+
 // WatchFiles reports each operation on the host's disk.
 func (*Host) WatchFiles(func(FileEvent)) {}
 

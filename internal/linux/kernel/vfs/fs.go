@@ -106,6 +106,8 @@ type FS struct {
 	pages   int      // in all files
 	backed  []*Inode // inodes that hold a real descriptor
 	refused []string
+	// CrossedMount is the mount point in memory from which a rename to the disk has last failed, or "".
+	CrossedMount string
 	// outcome is valid during [FS.WithOutcome], which sets outcomeKnown.
 	outcome      fileop.Outcome
 	outcomeKnown bool

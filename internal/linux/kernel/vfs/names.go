@@ -98,6 +98,12 @@ func (at Location) CanRemove(asDir bool) error {
 // CanRename returns the error with which [FS.Rename] would fail.
 func (at Location) CanRename(to Location) error {
 	if at.Inode != nil && at.Dir.Volume != to.Dir.Volume && at.Dir.Volume != ReadOnly {
+		if mount := at.Dir; to.Dir.Volume == Durable {
+			for mount != mount.fs.Root && mount.parent().Volume == Memory {
+				mount = mount.parent()
+			}
+			mount.fs.CrossedMount = mount.Path()
+		}
 		return syscall.EXDEV
 	}
 	if at.Inode != nil && !at.Inode.Is(TypeDir) && (at.Slash || to.Slash) {

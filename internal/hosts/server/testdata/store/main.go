@@ -37,6 +37,10 @@ func main() {
 	if *client {
 		runClient()
 	}
+	if *bug == "temp-in-tmp" {
+		check(os.WriteFile("/tmp/state", nil, 0o666))
+		check(os.Rename("/tmp/state", "state"))
+	}
 	if *name == "n1" || *bug == "two-leaders" {
 		log.Printf("leader of term %d", time.Now().Unix()) // a new term after each crash
 	}
