@@ -27,6 +27,7 @@ type bench struct {
 	status  [4]raftdef.Status
 	codes   []string
 	former  []string
+	detail  string
 	calls   uint64
 }
 
@@ -45,7 +46,7 @@ func (b *bench) Quorum(_ raftdef.NodeID, selected func(raftdef.NodeID) bool) boo
 func (b *bench) Breach(k *failure.Kind, f failure.Fields) {
 	if f.Node == 1 && !slices.Contains(b.codes, k.Code) {
 		b.codes = append(b.codes, k.Code)
-		b.former = append(b.former, f.CodesWas...)
+		b.former, b.detail = append(b.former, f.CodesWas...), f.Expand(k.Detail)
 	}
 }
 

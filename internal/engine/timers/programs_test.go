@@ -191,3 +191,13 @@ func TestQueuedPreVoteIsNoEarlyElection(t *testing.T) {
 		b.after(ms).exchanges(wire.PreVote, 3, 1)
 	}), "the queued request has appeared")
 }
+
+func TestEarlyElectionsNameTheirNumberOfTimeouts(t *testing.T) {
+	b := newBench(t, timers.Wire)
+	for range 5 {
+		b.after(50 * ms).accepts()
+	}
+	b.after(100*ms).writes(wire.Vote, 3, 2)
+	b.after(10*ms).writes(wire.Vote, 3, 3)
+	require.Contains(t, b.detail, "n1 campaigns 2 times, which takes 2 timeouts, within 110ms after an append from n2")
+}
