@@ -130,9 +130,6 @@ func (d *TrialCluster) Obstacles() string {
 		readOnly = append(readOnly, h.machine.Kernel.ReadOnlyPaths()...)
 		if mount := h.machine.Kernel.CrossedMount(); mount != "" {
 			crossed, mountRemedy = []string{mount}, "add data: ["+mount+"]"
-			if len(h.spec.Data) > 0 {
-				mountRemedy = "add it to data"
-			}
 		}
 		r := d.cluster.record(h.spec)
 		if r.lastExit != nil && (r.exits > 1 || r.final != nil && r.final.Exit.Code != 0) {
