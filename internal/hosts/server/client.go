@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/wire/framing"
 )
 
-// ProbeKey is written, but never read, by a trial's client.
+// ProbeKey may be written at any time in a trial, because the steps of its client do not read it.
 const ProbeKey = "k3"
 
 // Client describes how to send requests to a node. It does not change.

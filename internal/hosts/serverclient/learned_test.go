@@ -52,6 +52,9 @@ func TestLearnedMissingKeyMatchesNoOtherResponse(t *testing.T) {
 		{`{"error":"not found"}`, `{"error":"not found","node":"b"}`, `{"error":"leader not found"}`, true},
 		{`{"error":2}`, `{"error":2}`, `{"error":21}`, true},
 		{`{"ok":false,"hint":"","id":"af"}`, `{"ok":false,"hint":"","id":"7c"}`, `{"ok":false,"hint":"b","id":"af"}`, false},
+		{`{"ok":false,"status":"absent"}`, `{"ok":false,"status":"absent"}`, `{"ok":false,"status":"busy"}`, true},
+		{`{"status":"error"}`, `{"status":"error"}`, `{"status":"error","hint":"b"}`, false},
+		{`{"msg":"ok","v":0}`, `{"msg":"ok","v":0}`, `{"msg":"ok","v":7}`, false},
 		{`{"v":-1}`, `{"v":-1}`, `{"v":-12}`, false},
 		{`{"v":"undefined"}`, `{"v":"undefined"}`, `{"v":"garbage"}`, false},
 	} {

@@ -12,15 +12,16 @@ var (
 	// saysMissing matches the ways in which servers report a missing key.
 	saysMissing = regexp.MustCompile(
 		`(?i)not?[ _-]?(found|such|key|exist)|unknown key|^\W*(missing|nil|null|none|empty)\W*$|^\$-1`)
-	// givesReason matches the field of a JSON object that explains an error.
-	givesReason = regexp.MustCompile(`(?i)"(error|err|message|msg|reason)":\s*("[^"]|[-1-9{])`)
+	// givesReason matches the field of a JSON object that explains an error, unless it ends in a vague word.
+	givesReason = regexp.MustCompile(`(?i)"(error|err|message|msg|reason|status|code)":\s*("[^"]|[-1-9])`)
+	vague       = regexp.MustCompile(`(?i):\s*"(error|fail|failed|failure)"`)
 	// scalarMember matches a member of a JSON object whose value is a string or a number.
 	scalarMember = regexp.MustCompile(`("[^"]*":\s*)("(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*)`)
 )
 
 // SaysMissing reports whether the response for a missing key gives a reason, which a refusal would not share.
 func (r Response) SaysMissing() bool {
-	explained := r.OK() && reportsError(r.Body) && givesReason.Match(r.Body)
+	explained := r.OK() && reportsError(r.Body) && givesReason.Match(vague.ReplaceAll(r.Body, nil))
 	return explained || r.hasStatusNotFound() || saysMissing.Match(r.Body)
 }
 
@@ -59,7 +60,7 @@ func (g *Guess) WithMissing(
 		}
 		whole, rest = whole+regexp.QuoteMeta(before+field)+value, after
 	}
-	if reasons != nil && !client.IsUnknown(r.Status, r.Body) {
+	if reasons != nil && r.SaysMissing() && !client.IsUnknown(r.Status, r.Body) {
 		return g.withResponseKey(name, "missing", strings.Join(reasons, `[\s\S]*`)+`\s*[,}]`)
 	}
 	// Only the whole body tells it from other errors, and takes precedence over client.unknown.

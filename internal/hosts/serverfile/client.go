@@ -226,7 +226,10 @@ func (v validator) requests(c *Client) {
 			kinds++
 		}
 	}
-	if kinds > 1 || kinds == 0 && (c.Etcd != nil || c.Guess != nil && !*c.Guess) {
+	if kinds == 0 && c.Guess != nil && !*c.Guess {
+		v.errorf(c.Position, "guess: false needs a write; to send no requests, replace the client with none")
+	}
+	if kinds > 1 || kinds == 0 && c.Etcd != nil {
 		v.errorf(c.Position, "client needs exactly one of http, grpc, line, redis, rpc, gob, command, nats and raftd")
 	}
 	switch address := cmp.Or(c.TCPAddress(), c.GRPC.address()); {

@@ -51,6 +51,12 @@ func (r *ReadResponse) describe(o *Operation)   { o.Read = r }
 func (r *CASResponse) describe(o *Operation)    { o.CAS = r }
 func (r *DeleteResponse) describe(o *Operation) { o.Missing = r.Missing }
 
+// lacksRequest reports whether the file describes only the responses, and leaves the request to be guessed.
+func (o *Operation) lacksRequest() bool {
+	return o.HTTP != nil && o.HTTP.URL == nil && o.HTTP.Body == nil && o.HTTP.Method.Line == 0 ||
+		o.Call != nil && o.Call.Method.Line == 0 || o.Message != nil && o.Message.Args.Line == 0
+}
+
 // Uses reports whether the request contains the named placeholder.
 func (o *Operation) Uses(name string) bool {
 	var parts []*Template
@@ -119,7 +125,9 @@ func (c *Client) Operations() map[OperationName]*Operation {
 		if c.Redis != nil && name == OpCAS {
 			o.CAS = &CASResponse{Mismatch: c.Redis.mismatch()}
 		}
-		all[name] = &o
+		if name != OpRead || !o.lacksRequest() {
+			all[name] = &o
+		}
 	}
 	if o, read := all[OpDelete], all[OpRead]; o != nil && read != nil {
 		o.Missing = cmp.Or(o.Missing, read.Read.Missing)

@@ -239,8 +239,9 @@ func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
 	misspelled := false
 	given := d.eachPair(n, func(key, value *yaml.Node) {
 		if i := slices.Index(keys, key.Value); i >= 0 {
-			// A guessed write comes with these two keys, but those of the file take precedence.
-			if field := v.FieldByIndex(fields[i].Index); field.IsZero() || key.Value != "address" && key.Value != "ok" {
+			// A guessed request may come with these keys, but those of the file take precedence.
+			kept := slices.Contains([]string{"address", "ok", "value", "missing"}, key.Value)
+			if field := v.FieldByIndex(fields[i].Index); field.IsZero() || !kept {
 				d.decode(value, field, key.Value)
 			}
 			return
@@ -248,8 +249,9 @@ func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
 		misspelled = true
 		d.errorf(position(key), "unknown key %q in %s; %s", key.Value, name, suggest(key.Value, keys))
 	})
+	toBeGuessed := name == "read" && !given["method"] && !given["request"] && !given["args"]
 	for _, f := range fields {
-		if f.required && !given[f.key] && !misspelled && !extends {
+		if f.required && !given[f.key] && !misspelled && !extends && !toBeGuessed {
 			d.errorf(position(n), "%s is missing in %s", f.key, name)
 		}
 	}

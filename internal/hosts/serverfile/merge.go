@@ -9,7 +9,7 @@ import (
 )
 
 // joinRepeated joins the values of a key that a mapping has twice, if both are mappings or sets. A line that raftsim
-// suggests can then be added to any file. Any other repetition is left for the decoder to report.
+// suggests can then be added to any server file. Any other repetition is left for the decoder to report.
 func joinRepeated(n *yaml.Node) {
 	isSet := func(key string) bool { return key == "unknown" || key == "waive" || key == "data" }
 	for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {

@@ -68,7 +68,7 @@ func TestParseErrors(t *testing.T) {
 		{"log:", "command: [other]\nlog:", ":8:1: command is given twice"},
 		{example, "{name: a, command: [a], client: {line: {write: SET, ok: OK}}}", "address is missing in line"},
 		{example, "{name: a, command: [a], client: {line: {write: SET, address: 'a:1'}}}", "ok is missing in line"},
-		{example, "{name: a, command: [a], client: {guess: false}}", "client needs exactly one"},
+		{example, "{name: a, command: [a], client: {guess: false}}", "guess: false needs a write"},
 		{"PUT", "put", ":6:21: expected an HTTP method"},
 		{"http://", "ftp://", ":6:31: expected a URL"},
 		{`"{value}"`, "x", ":6:12: the request does not use {value}"},

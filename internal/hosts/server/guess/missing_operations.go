@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/trial"
@@ -97,7 +98,12 @@ func (o *operationTrial) findRead(
 			if s == nil {
 				continue
 			}
-			located = o.describeMissing(located, name, s, o.call(s, o.writer, kv.Get, o.newKey(like)))
+			missing := o.call(s, o.writer, kv.Get, o.newKey(like))
+			described := o.trial.WithMissing(located, name, s.Spec(), missing)
+			// Only the read is tested against the refusals of other nodes, so only its response need not give a reason.
+			if described != nil && (missing.Raw.SaysMissing() || missing.Raw.OK() && name == serverfile.OpRead) {
+				located = described
+			}
 			s = extend(base, located)
 			if s == nil {
 				continue
@@ -110,7 +116,7 @@ func (o *operationTrial) findRead(
 				found = located
 				return confirmed
 			}
-			o.reject(name, located, err)
+			o.reject(name, cmp.Or(described, located), err)
 		}
 		if e.Accepted() { // the request may have been a write
 			value = ""
@@ -118,19 +124,6 @@ func (o *operationTrial) findRead(
 		return outcomeOf(e)
 	})
 	return found
-}
-
-// describeMissing adds a client's response for a missing key to a guess, unless the client has understood it.
-func (o *operationTrial) describeMissing(
-	guess *serverclient.Guess, name serverfile.OperationName, s *server.Client, e *trial.Exchange,
-) *serverclient.Guess {
-	understood := e.Accepted() && (e.Result.Value == "" || e.Result.Value == "0" && name == serverfile.OpCounter)
-	// Only the read is tested against the refusals of other nodes, so only its response need not give a reason.
-	if understood || e.Raw == nil || s.Spec().Redis != nil || serverclient.IsValue(e.Result.Value) ||
-		!e.Raw.SaysMissing() && (!e.Raw.OK() || name != serverfile.OpRead) {
-		return guess
-	}
-	return guess.WithMissing(name, s.Spec(), e.Reply, e.Request.Key, o.trial.Names())
 }
 
 // guessOptional returns the guesses that describe an optional operation, or nil.
@@ -172,7 +165,9 @@ func (o *operationTrial) complete(
 	}
 	if err == nil {
 		if op == kv.Delete && s.Spec().Lines == nil { // a line client has one pattern for all operations
-			guess = o.describeMissing(guess, serverfile.OpDelete, s, o.call(s, o.writer, op, key))
+			if e := o.call(s, o.writer, op, key); e.Raw != nil && e.Raw.SaysMissing() {
+				guess = cmp.Or(o.trial.WithMissing(guess, serverfile.OpDelete, s.Spec(), e), guess)
+			}
 		}
 		return []*serverclient.Guess{guess}
 	}
@@ -195,7 +190,8 @@ type isolatedAnswers struct {
 	follower bool
 	// accepted holds the operations that have succeeded.
 	accepted map[serverfile.OperationName]bool
-	// reads are of a key that holds a value. The second follows when the node's election timeout has passed.
+	// reads are of a key that holds a value. The second follows when the node's election timeout has passed, and
+	// the third is in flight when the node hears from its peers again.
 	reads []*trial.Exchange
 }
 
@@ -235,9 +231,17 @@ func (o *operationTrial) isolate(lingers bool) (all []isolatedAnswers) {
 			a.accepted[names[i]] = e.Status == kv.OK
 		}
 		if lingers && t.RunFor(2*t.Cluster().Profile().Timing.ElectionMax) {
-			a.reads = []*trial.Exchange{started[0], o.call(o.client, id, kv.Get, key)}
+			a.reads = []*trial.Exchange{started[0], o.call(o.client, id, kv.Get, key), o.start(o.client, id, kv.Get, key)}
+			t.RunFor(time.Millisecond)
 		}
 		t.World().Undo(cut)
+		// A deposed leader may answer only when the entries of its requests have been replaced.
+		for range len(started) + len(a.reads) {
+			if a.reads == nil || t.Within(t.ReplicationTime(), a.reads[2].Answered) {
+				break
+			}
+			o.call(o.client, t.Leader(), kv.Put, server.ProbeKey)
+		}
 		all = append(all, a)
 	}
 	if t.World().Stopped() {

@@ -91,8 +91,9 @@ type readSamples struct {
 	successes map[kv.Op][]*serverclient.Response
 	// doubtful holds the reads that the client has accepted, although they have returned no value.
 	doubtful []*trial.Exchange
-	// local is set if a follower has returned a value without its peers.
-	local bool
+	// local is set if a follower has returned a value without its peers, and anyNode if a node that did not lead has
+	// returned one at all.
+	local, anyNode bool
 }
 
 // sampleReads reads at every node, and then at isolated ones. It returns nil if the cluster stops working.
@@ -118,12 +119,15 @@ func (o *operationTrial) sampleReads() *readSamples {
 	for _, id := range append(o.followers(), o.writer) {
 		if add(o.call(o.client, id, kv.Get, key), false) {
 			add(o.call(o.client, id, kv.Get, o.newKey(kv.Get)), true)
+			s.anyNode = s.anyNode || id != o.writer
 		}
 	}
 	answers := o.isolate(true)
 	for _, a := range answers {
-		for _, e := range a.reads {
-			s.local = add(e, false) && a.follower || s.local
+		for i, e := range a.reads {
+			served := add(e, false) && a.follower
+			s.local = s.local || served && i == 0 && a.accepted[serverfile.OpRead] // it has not waited for its peers
+			s.anyNode = s.anyNode || served
 		}
 	}
 	if answers == nil {
@@ -139,6 +143,17 @@ func (o *operationTrial) learnRead(found *server.Profile, guessed bool) error {
 	if s == nil {
 		return errStopped
 	}
+	// A node that has never known a leader may leave out the hint that marks other refusals.
+	if !s.anyNode && found.Protocol != nil && !found.Joins.Grows() {
+		t, err := trial.New(o.ctx, o.desc, *found, trial.Options{})
+		if err != nil {
+			return err
+		}
+		defer t.Close()
+		if e := t.EarlyRead(); e != nil {
+			s.doubtful = append(s.doubtful, e)
+		}
+	}
 	// A read may be refused like a write, in a state that the samples lack.
 	refusals := slices.DeleteFunc(slices.Clone(found.Learned.Refusals), func(m serverfile.Match) bool {
 		matches := func(r *serverclient.Response) bool { return m.Matches(r.Status, r.Body) }
@@ -153,10 +168,9 @@ func (o *operationTrial) learnRead(found *server.Profile, guessed bool) error {
 	open := o.client.Spec().Reads.Line == 0
 	switch {
 	case alike != nil && open && (guessed || found.BareMissing):
-		found.Assume(staleReads, "%v for a written key, which cannot be told from a missing key", alike[0])
+		found.Assume(staleReads, "%v, which cannot be told from a missing key", alike[0])
 	case alike != nil:
-		found.Notef("%v for a written key, which cannot be told from a missing key, so it counts as a stale read",
-			alike[0])
+		found.Notef("%v, which cannot be told from a missing key, so it counts as one", alike[0])
 	case s.local && open && guessed:
 		found.Assume(staleReads, "a follower answers a read without its peers, so reads may be stale")
 	}

@@ -93,6 +93,7 @@ func TestRefusalThatEqualsAMissingKey(t *testing.T) {
 	}{
 		"a guessed read is not held to be fresh":  {"json", "", false},
 		"nor is one with a guessed missing key":   {"json, bare", jsonWrite + jsonRead, false},
+		"nor one that does so before any leader":  {"json, hint, hint-once-led", "", false},
 		"a declared read is":                      {"json", jsonWrite + jsonRead, true},
 		"as is a guessed one if the file says so": {"json", freshReads, true},
 	} {
@@ -140,9 +141,11 @@ func TestClientWithoutReadGetsALineToPaste(t *testing.T) {
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	gap := r.Obligations.Find(obligation.Effect, noeffect.History)
 	require.Contains(t, gap.Reason, "no read was checked")
-	under, err = project.Open(file("json, hint", lastLine(t, gap.Remedy)))
-	require.NoError(t, err, gap.Remedy)
-	require.True(t, under.Capabilities().Has(readWrite), gap.Remedy)
+	for _, line := range []string{lastLine(t, gap.Remedy), "client: {http: {read: {missing: 500}}}"} {
+		under, err = project.Open(file("json, hint, missing-crashes", line))
+		require.NoError(t, err, line)
+		require.True(t, under.Capabilities().Has(readWrite), line)
+	}
 }
 
 func TestNumberMayStandForTheValue(t *testing.T) {

@@ -348,7 +348,7 @@ func (w *WriteSearch) Template(e *Endpoint, port string) string {
 	if w.tls && e.ofPeers {
 		template = serverclient.TemplateWithTLS
 	}
-	return template(cmp.Or(e.answered, w.routes.LikelyProtocol()), port)
+	return template(cmp.Or(w.trial.Cluster().Client().Spec().Kind(), e.answered, w.routes.LikelyProtocol()), port)
 }
 
 // NoWriteNote starts the advice for a subject without a client. problem is that of an [Endpoint].

@@ -59,10 +59,11 @@ func (s *survey) check(assumed server.Profile) (server.Profile, error) {
 	assumed.Learned.OnlyNumbers = true
 	assumed.Notef("client: the server takes only numbers, so each value is sent as one, whatever its size (%s)",
 		trial.Disproof(err))
-	if numeric, second := s.withEitherLocalhost(assumed, s.untilFormed); second == nil {
-		return numeric, nil
+	numeric, second := s.withEitherLocalhost(assumed, s.untilFormed)
+	if failed, ok := errors.AsType[*trial.Error](second); ok && failed.RejectsValues {
+		return found, err
 	}
-	return found, err
+	return numeric, second
 }
 
 // checkOnce takes the findings from the cache, or else runs the start-up check and stores them. The memo is nil

@@ -50,11 +50,14 @@ func (d *Trial) Refusals(
 }
 
 func (e *Exchange) String() string {
-	text := fmt.Sprintf("%v answers a %s with %v", e.node, serverclient.OperationOf(e.Request.Op), e.Raw)
+	operation := string(serverclient.OperationOf(e.Request.Op))
 	if e.leaderless {
-		return "before the first election, " + text
+		return fmt.Sprintf("before the first election, %v answers a %s with %v", e.node, operation, e.Raw)
 	}
-	return text
+	if e.Request.Op == kv.Get {
+		operation += " of a written key"
+	}
+	return fmt.Sprintf("%v answers a %s with %v", e.node, operation, e.Raw)
 }
 
 // failedRead returns the read at which the trial's client has got furthest, or nil. The node has just taken its writes,
@@ -71,16 +74,28 @@ func (u *Trial) failedRead() *Exchange {
 	return nil
 }
 
-// missingKeys returns the keys with which the client would take the response to a read for that to a missing key. It
-// returns "" for a value that was written to another key, which is a bug.
+// WithMissing adds to a guess how a client would recognize the response to an operation on a missing key. It returns nil
+// if the client needs no further key, or if the response has the value of another key, which is a bug.
+func (d *Trial) WithMissing(
+	guess *serverclient.Guess, name serverfile.OperationName, client *serverfile.Client, e *Exchange,
+) *serverclient.Guess {
+	understood := e.Accepted() && (e.Result.Value == "" || e.Result.Value == "0" && name == serverfile.OpCounter)
+	if understood || e.Raw == nil || client.Redis != nil || serverclient.IsValue(e.Result.Value) {
+		return nil
+	}
+	return guess.WithMissing(name, client, e.Reply, e.Request.Key, d.Names())
+}
+
+// missingKeys returns the keys that a read lacks to recognize a missing key, or "". e may be nil.
 func (u *Trial) missingKeys(e *Exchange) string {
 	client := &u.file.Client
-	if e == nil || e.Request.Key != missingKey || client.Redis != nil || serverclient.IsValue(e.Result.Value) ||
-		client.Operations()[serverfile.OpRead].Read.Missing != nil {
+	if e == nil || e.Request.Key != missingKey || client.Operations()[serverfile.OpRead].Read.Missing != nil {
 		return ""
 	}
-	read := serverclient.DeclaredRead(client)
-	return read.WithMissing(serverfile.OpRead, client, e.Reply, missingKey, u.Names()).JSON()
+	if guess := u.WithMissing(serverclient.DeclaredRead(client), serverfile.OpRead, client, e); guess != nil {
+		return guess.JSON()
+	}
+	return ""
 }
 
 // learnRead adds the place of the value, or the response for a missing key, if the read fails for lack of that key.

@@ -47,7 +47,7 @@ func Check(ctx context.Context, s *server.Description, assumed server.Profile, c
 func (u *Trial) start() error {
 	u.SetPhase("starting the nodes")
 	if u.interpretsResponses() && u.decoder != nil && !u.found.Joins.Grows() {
-		u.writeEarly(nil)
+		u.sendEarly(u.NewWrite, nil)
 	}
 	timing := u.file.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax + u.found.Joins.Delay
@@ -153,8 +153,9 @@ func (u *Trial) trialProblem(ports []uint16, unfinished []byte) error {
 	case isValue && p.Step == workload.ReadOfWrittenKey && value.Got == "":
 		return fmt.Errorf("%w\n%v had acknowledged the write of that value: either the server has a bug that loses "+
 			"writes, or the client's write and read do not match", err, p.Node)
-	case u.missingKeys(u.failedRead()) != "":
-		return fmt.Errorf("%w; if that is the normal response, set client: %s", err, u.missingKeys(u.failedRead()))
+	}
+	if keys := u.missingKeys(u.failedRead()); keys != "" {
+		return fmt.Errorf("%w; if that is the normal response, set client: %s", err, keys)
 	}
 	return err
 }

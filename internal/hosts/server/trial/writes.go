@@ -85,19 +85,32 @@ func (u *Trial) interpretsResponses() bool {
 	return u.file.Client.Kind() != "" && u.file.Client.Present()
 }
 
-// writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the
+// sendEarly sends n1 a request as soon as it accepts connections, unless there is a leader by then. previous is the
 // latest attempt, or nil.
-func (u *Trial) writeEarly(previous *Exchange) {
+func (u *Trial) sendEarly(request func() kv.Request, previous *Exchange) {
 	u.world.At(u.world.Now()+earlyWriteInterval, func() {
 		switch {
 		case u.stopwatch.leader != raftdef.None || u.client.Done():
 		case previous != nil && previous.Answered() && !errors.Is(previous.Err, serverclient.ErrNotSent):
 		case previous != nil && !previous.Answered(), u.cluster.Node(1) == nil, len(u.cluster.Node(1).Listening()) == 0:
-			u.writeEarly(previous)
+			u.sendEarly(request, previous)
 		default:
-			u.writeEarly(u.request(1, u.NewWrite()))
+			u.sendEarly(request, u.request(1, request()))
 		}
 	})
+}
+
+// EarlyRead runs a new trial up to its first election. It returns a read that was accepted before that, or nil.
+func (u *Trial) EarlyRead() *Exchange {
+	u.sendEarly(func() kv.Request { return kv.Request{Op: kv.Get, Key: missingKey} }, nil)
+	u.watchdog.starting = false
+	u.Within(u.found.Ready, func() bool { return u.stopwatch.leader != raftdef.None })
+	for _, e := range u.exchanges {
+		if e.leaderless && e.Accepted() && e.Request.Op == kv.Get && u.stopwatch.lastCampaign > 0 {
+			return e
+		}
+	}
+	return nil
 }
 
 // writeCheck compares the successes that the client reports with their effects.
@@ -181,7 +194,7 @@ func (c *writeCheck) tryLeader() bool {
 }
 
 // noteOnlyAccepted finds out whether the leader answers writes with 202, which says that processing is not complete
-// (RFC 9110, section 15.3.3). A client that also reads declares a history, in which every success counts.
+// (RFC 9110, section 15.3.3). A file that also describes a read declares a history, in which every success counts.
 func (c *writeCheck) noteOnlyAccepted() {
 	responses := c.successes[kv.Put]
 	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }

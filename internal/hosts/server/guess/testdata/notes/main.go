@@ -51,6 +51,7 @@ var (
 	values      = map[string]string{}
 	lengths     = map[string]int{}
 	elected     bool
+	start       = time.Now()
 )
 
 func has(word string) bool { return slices.Contains(os.Args[1:], word) }
@@ -263,7 +264,7 @@ func serveJSON(w http.ResponseWriter, r *http.Request) {
 	case a.Value == "" && has("bare"):
 		body["ok"] = false
 	}
-	if has("hint") && (!elected || !a.OK) {
+	if has("hint") && (!elected || !a.OK) && (!has("hint-once-led") || time.Since(start) > time.Second) {
 		body["leader"] = "n1"
 	}
 	check(json.NewEncoder(w).Encode(body))
