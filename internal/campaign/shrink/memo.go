@@ -25,6 +25,7 @@ const (
 	askWatch  = "watch"
 	askCause  = "cause"
 	askLed    = "led"
+	askTasks  = "tasks"
 	askSound  = "sound"
 	askParse  = "parse"
 )
