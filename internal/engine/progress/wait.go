@@ -113,33 +113,21 @@ type wait struct {
 	service serviceWatch
 }
 
-// extensions lists every reason to move a deadline that has come. Each returns the further time, or 0.
-var extensions = [...]struct {
-	name Exemption
-	time func(*wait) time.Duration
-}{
-	{Backlog, func(w *wait) time.Duration { return w.backlog.Extension() }},
-	{exemptLossy, func(w *wait) (more time.Duration) {
-		if !w.repeatsAwaited {
-			more, w.repeatsAwaited = w.lostRepeats, w.lostRepeats > 0
-		}
-		return more
-	}},
-	{exemptSlowElections, func(w *wait) (more time.Duration) {
-		if !w.elections.settled(w.p) {
-			more, w.slowElections = w.slowElections, 0
-		}
-		return more
-	}},
-}
-
-// extension returns the time of the first reason that applies, or 0.
+// extension returns the time by which a deadline that has come moves, or 0. It records the first reason that applies.
 func (w *wait) extension() time.Duration {
-	for _, reason := range extensions {
-		if more := reason.time(w); more > 0 {
-			w.p.Exempt(reason.name)
-			return more
-		}
+	if more := w.backlog.Extension(); more > 0 {
+		w.p.Exempt(Backlog)
+		return more
+	}
+	if w.lostRepeats > 0 && !w.repeatsAwaited {
+		w.repeatsAwaited = true
+		w.p.Exempt(exemptLossy)
+		return w.lostRepeats
+	}
+	if more := w.slowElections; more > 0 && !w.elections.settled(w.p) {
+		w.slowElections = 0
+		w.p.Exempt(exemptSlowElections)
+		return more
 	}
 	return 0
 }
