@@ -3,10 +3,10 @@ package assess
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/util/lists"
 )
 
 // LockSites counts the places at which the interrupted activities have locked, unlocked or sent, and those at which a
@@ -61,60 +61,15 @@ func (s *activitySweep) tryRemainingLocks(ctx context.Context) {
 			}
 		}
 	}
-	s.try(ctx, stallsBeyond(stalled, recordings)...)
+	s.try(ctx, interruption.StallsBeyond(stalled, recordings, interruption.StepKind.Locks)...)
 }
 
-// stallsBeyond returns a trial for each recorded lock that is not listed, with the smallest backlog.
-func stallsBeyond(sites []string, recordings []*interruption.Report) []interruption.Trial {
-	return newStalls(&sites, recordings, interruption.StepKind.Locks)
-}
-
-// newStalls is like stallsBeyond for any kind of step, and adds the sites of its trials to the list.
-func newStalls(
-	sites *[]string, recordings []*interruption.Report, at func(interruption.StepKind) bool,
-) (trials []interruption.Trial) {
-	byBacklog := func(a, b *interruption.Report) int { return a.Backlog - b.Backlog }
-	for _, r := range slices.SortedStableFunc(slices.Values(recordings), byBacklog) {
-		for _, step := range r.Steps {
-			if at(interruption.KindOf(step.Name)) && !slices.Contains(*sites, step.LockSite) {
-				*sites = append(*sites, step.LockSite)
-				trials = append(trials, interruption.Trial{
-					Activity: r.Activity, Backlog: r.Backlog, Step: step.Name, Fault: interruption.Stall,
-				})
-			}
-		}
-	}
-	return trials
-}
-
-// planTrials is [interruption.Plan]. In a harness, the stalls before sends and after unlocks replace the least valuable
-// trials, up to a fifth of the limit.
+// planTrials is [interruption.Plan], in which reserved stalls replace up to a fifth of the trials, the least valuable.
 func (s *activitySweep) planTrials(recordings []*interruption.Report, second []string, limit int) []interruption.Trial {
-	if s.Effort == Quick || !s.subject().Capabilities().Has(capability.Harnessed) {
-		return interruption.Plan(recordings, second, s.seed, limit)
+	var stalls []interruption.Trial
+	if s.Effort != Quick {
+		harnessed := s.subject().Capabilities().Has(capability.Harnessed)
+		stalls, recordings = interruption.ReserveStalls(recordings, harnessed, limit/5)
 	}
-	stalls, rest := splitUnguarded(recordings)
-	stalls = stalls[:min(len(stalls), limit/5)]
-	return append(interruption.Plan(rest, second, s.seed, limit-len(stalls)), stalls...)
-}
-
-// splitUnguarded returns a stall for each send and then for each unlock, and the recordings without those steps. It
-// prefers a lone write, whose entry the next leader replaces during the stall.
-func splitUnguarded(recordings []*interruption.Report) (stalls []interruption.Trial, rest []*interruption.Report) {
-	unguarded := func(step interruption.Step) bool { return interruption.KindOf(step.Name).Unguarded() }
-	for _, r := range recordings {
-		others := *r
-		others.Steps = slices.DeleteFunc(slices.Clone(r.Steps), unguarded)
-		rest = append(rest, &others)
-	}
-	write := slices.DeleteFunc(slices.Clone(recordings), func(r *interruption.Report) bool {
-		return r.Activity != interruption.Write || r.Backlog > 0
-	})
-	var sites []string
-	for _, at := range []func(interruption.StepKind) bool{
-		interruption.StepKind.Dispatches, interruption.StepKind.Unguarded,
-	} {
-		stalls = append(stalls, newStalls(&sites, slices.Concat(write, recordings), at)...)
-	}
-	return stalls, rest
+	return lists.AppendNew(interruption.Plan(recordings, second, s.seed, limit-len(stalls)), stalls...)
 }

@@ -1,11 +1,15 @@
 package assess
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -26,31 +30,60 @@ func TestOnlyTestedStallsCountForTheirLockSites(t *testing.T) {
 	require.Equal(t, &LockSites{Found: 3, Stalled: 1}, a.lockSites())
 }
 
-func TestEachRemainingLockSiteGetsOneStall(t *testing.T) {
-	at := func(site string) interruption.Step {
-		return interruption.Step{Name: "leader-locks-" + site, LockSite: site}
+// recordingWithUnlocks has that many unlocks, and more crashes than a plan has trials.
+func recordingWithUnlocks(activity string, backlog, unlocks int) *interruption.Report {
+	r := &interruption.Report{Trial: interruption.Trial{Activity: activity, Backlog: backlog}}
+	for i := range unlocks {
+		site := fmt.Sprint(activity, i)
+		r.Steps = append(r.Steps, interruption.Step{
+			Name: "leader-unlocks-in-" + site, Site: site, Lock: true, LockSite: site,
+			Faults: []string{interruption.Stall},
+		})
 	}
-	loaded := &interruption.Report{Steps: []interruption.Step{at("a"), at("b"), at("c")}}
-	idle := &interruption.Report{Steps: []interruption.Step{{Name: interruption.Start}, at("b"), at("b")}}
-	loaded.Backlog = 20
-	require.Equal(t, []interruption.Trial{
-		{Step: "leader-locks-b", Fault: interruption.Stall},
-		{Step: "leader-locks-c", Fault: interruption.Stall, Backlog: 20},
-	}, stallsBeyond([]string{"a"}, []*interruption.Report{loaded, idle}))
+	for i := range 100 {
+		r.Steps = append(r.Steps, interruption.Step{
+			Name: fmt.Sprint("leader-sends-entries-to-target.", i+1), Faults: []string{interruption.CrashAll},
+		})
+	}
+	return r
 }
 
-func TestSendsAndUnlocksAreStalledDuringAWrite(t *testing.T) {
-	steps := []interruption.Step{
-		{Name: "leader-locks-in-f", LockSite: "a"}, {Name: "leader-unlocks-in-f", LockSite: "b"},
-		{Name: "leader-dispatches-in-f", LockSite: "c"},
+func TestUnlocksGetUpToAFifthOfThePlan(t *testing.T) {
+	const limit = 50
+	for name, c := range map[string]struct {
+		caps capability.Capability
+		// write and election count the unlocks of those activities.
+		write, election int
+		// The other fields count the reserved stalls.
+		lone, backlogged, elsewhere int
+	}{
+		"every site fits":                {write: 4, election: 2, lone: 4, backlogged: 4, elsewhere: 2},
+		"only the sites of a write fit":  {write: 10, election: 30, backlogged: 10},
+		"a write has too many sites":     {write: 11, election: 30},
+		"a harness needs no backlog":     {caps: capability.Harnessed, write: 4, election: 2, lone: 4, elsewhere: 2},
+		"a harness gets its whole share": {caps: capability.Harnessed, write: 11, election: 30, lone: 10},
+	} {
+		t.Run(name, func(t *testing.T) {
+			recordings := []*interruption.Report{
+				recordingWithUnlocks(interruption.Election, 0, c.election),
+				recordingWithUnlocks(interruption.Write, 0, c.write),
+				recordingWithUnlocks(interruption.Write, minBacklog, c.write),
+			}
+			s := activitySweep{Runner: &Runner{}, seed: 1}
+			s.Effort, s.Sweep.Run.Subject = Normal, costlyRaft()
+			s.subject().Declared.Have |= c.caps
+			plan := s.planTrials(recordings, nil, limit)
+
+			reserved := slices.Concat(interruption.Cross(recordings[0])[:c.elsewhere],
+				interruption.Cross(recordings[1])[:c.lone], interruption.Cross(recordings[2])[:c.backlogged])
+			require.Subset(t, plan, reserved)
+			require.LessOrEqual(t, len(plan), limit)
+			if c.caps == 0 {
+				sample := interruption.Plan(recordings, nil, s.seed, limit-len(reserved))
+				require.ElementsMatch(t, lists.AppendNew(sample, reserved...), plan)
+			} else {
+				require.ElementsMatch(t, reserved, plan[limit-len(reserved):])
+			}
+		})
 	}
-	recordings := []*interruption.Report{{Steps: steps}, {Steps: steps}}
-	recordings[0].Activity, recordings[1].Activity = interruption.Election, interruption.Write
-	stalls, rest := splitUnguarded(recordings)
-	require.Equal(t, []interruption.Trial{
-		{Activity: interruption.Write, Step: steps[2].Name, Fault: interruption.Stall},
-		{Activity: interruption.Write, Step: steps[1].Name, Fault: interruption.Stall},
-	}, stalls)
-	require.Equal(t, steps[:1], rest[0].Steps)
-	require.Len(t, stallsBeyond(nil, recordings), 1, "only locks add runs")
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
+
+	"raftsim/internal/util/lists"
 )
 
 // Cross returns a trial for each fault at each recorded step.
@@ -106,4 +108,47 @@ func candidates(recorded *Report, second []string) (all []*candidate) {
 		}
 	}
 	return all
+}
+
+// StallsBeyond returns a stall for each recorded site of some kind that is not listed, with the smallest backlog.
+func StallsBeyond(sites []string, recordings []*Report, at func(StepKind) bool) (trials []Trial) {
+	byBacklog := func(a, b *Report) int { return a.Backlog - b.Backlog }
+	for _, r := range slices.SortedStableFunc(slices.Values(recordings), byBacklog) {
+		for _, step := range r.Steps {
+			if at(KindOf(step.Name)) && !slices.Contains(sites, step.LockSite) {
+				sites = append(sites, step.LockSite)
+				trials = append(trials, Trial{Activity: r.Activity, Backlog: r.Backlog, Step: step.Name, Fault: Stall})
+			}
+		}
+	}
+	return trials
+}
+
+// ReserveStalls returns at most limit stalls at sends and unlocks, and the recordings from which to [Plan] the rest.
+func ReserveStalls(recordings []*Report, harnessed bool, limit int) (stalls []Trial, rest []*Report) {
+	writes := func(loaded bool) []*Report {
+		return slices.DeleteFunc(slices.Clone(recordings), func(r *Report) bool {
+			return r.Activity != Write || loaded != (r.Backlog > 0)
+		})
+	}
+	// A lone write is preferred, because the next leader replaces its entry in place during the stall.
+	all := slices.Concat(writes(false), recordings)
+	stalls = lists.AppendNew(StallsBeyond(nil, all, StepKind.Dispatches), StallsBeyond(nil, all, StepKind.Unguarded)...)
+	if !harnessed {
+		// Only a read reveals a lost write, and only a backlog has keys that are not overwritten. The program may have
+		// hundreds of sites, so a set of stalls that does not fit is left to the plan's sample.
+		backlogged := StallsBeyond(nil, writes(true), StepKind.Unguarded)
+		for _, set := range [][]Trial{lists.AppendNew(stalls, backlogged...), backlogged} {
+			if len(set) <= limit {
+				return set, recordings
+			}
+		}
+		return nil, recordings
+	}
+	for _, r := range recordings {
+		others := *r
+		others.Steps = slices.DeleteFunc(slices.Clone(r.Steps), func(s Step) bool { return KindOf(s.Name).Unguarded() })
+		rest = append(rest, &others)
+	}
+	return stalls[:min(len(stalls), limit)], rest
 }
