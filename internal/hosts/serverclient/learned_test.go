@@ -55,6 +55,7 @@ func TestLearnedMissingKeyMatchesNoOtherResponse(t *testing.T) {
 		{`{"ok":false,"status":"absent"}`, `{"ok":false,"status":"absent"}`, `{"ok":false,"status":"busy"}`, true},
 		{`{"status":"error"}`, `{"status":"error"}`, `{"status":"error","hint":"b"}`, false},
 		{`{"msg":"ok","v":0}`, `{"msg":"ok","v":0}`, `{"msg":"ok","v":7}`, false},
+		{`{"v":"k2 doesn't exist"}`, `{"v":"k9 doesn't exist"}`, `{"v":"no leader"}`, true},
 		{`{"v":-1}`, `{"v":-1}`, `{"v":-12}`, false},
 		{`{"v":"undefined"}`, `{"v":"undefined"}`, `{"v":"garbage"}`, false},
 	} {

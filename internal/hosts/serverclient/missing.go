@@ -11,7 +11,7 @@ import (
 var (
 	// saysMissing matches the ways in which servers report a missing key.
 	saysMissing = regexp.MustCompile(
-		`(?i)not?[ _-]?(found|such|key|exist)|unknown key|^\W*(missing|nil|null|none|empty)\W*$|^\$-1`)
+		`(?i)(not?|n't)[ _-]?(found|such|key|exist)|unknown key|^\W*(missing|nil|null|none|empty)\W*$|^\$-1`)
 	// givesReason matches the field of a JSON object that explains an error, unless it ends in a vague word.
 	givesReason = regexp.MustCompile(`(?i)"(error|err|message|msg|reason|status|code)":\s*("[^"]|[-1-9])`)
 	vague       = regexp.MustCompile(`(?i):\s*"(error|fail|failed|failure)"`)

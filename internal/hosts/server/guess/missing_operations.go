@@ -51,7 +51,7 @@ func (o *operationTrial) reject(name serverfile.OperationName, guess *serverclie
 }
 
 func rejection(request, problem string) string {
-	return fmt.Sprintf("client: not using %s: %s; to have that checked, add it under client", request, problem)
+	return fmt.Sprintf("client: not using %s: %s; to have that checked, add it to the server file", request, problem)
 }
 
 // errStopped is the problem of the guesses whose last test has ended the cluster.

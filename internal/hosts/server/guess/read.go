@@ -79,10 +79,13 @@ func (o *operationTrial) addRead(found *server.Profile, routes *serverclient.Rou
 		delete(o.doubts, serverfile.OpRead)
 		o.reject(serverfile.OpRead, guess, err)
 	}
-	const none = "no request was found that reads a key; to check reads too, describe one under client"
-	found.Notef("%s", cmp.Or(o.doubts[serverfile.OpRead], none))
 	o.client = base
 	found.ReadRemedy = o.readRemedy()
+	if doubt := o.doubts[serverfile.OpRead]; doubt != "" {
+		found.Notef("%s:\n    client: %s", doubt, o.doubtfulRead.JSON())
+	} else {
+		found.Notef("no request was found that reads a key; to check reads too, describe one under client")
+	}
 }
 
 // readSamples holds the responses to reads of written keys.
