@@ -116,7 +116,9 @@ func (n *node) RawResponse(client nodeenv.ClientID, seq uint64) string {
 // clientFor returns the client that a server file describes, on the node's main host.
 func (g *gateway) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
 	n, spec := g.node, &s.file.Client
-	interpreter := serverclient.Interpreter{Spec: spec, Vars: vars, Learned: &s.found.Learned, Numbers: &n.cluster.numbers}
+	interpreter := serverclient.Interpreter{
+		Spec: spec, Vars: vars, Learned: &s.found.Learned, Numbers: &n.cluster.numbers,
+	}
 	switch {
 	case spec.HTTP != nil:
 		return &serverclient.HTTP{Interpreter: interpreter, Transport: g.transport}

@@ -74,8 +74,8 @@ func (u *Trial) failedRead() *Exchange {
 	return nil
 }
 
-// WithMissing adds to a guess how a client would recognize the response to an operation on a missing key. It returns nil
-// if the client needs no further key, or if the response has the value of another key, which is a bug.
+// WithMissing adds to a guess how a client would recognize the response to an operation on a missing key. It returns
+// nil if the client needs no further key, or if the response has the value of another key, which is a bug.
 func (d *Trial) WithMissing(
 	guess *serverclient.Guess, name serverfile.OperationName, client *serverfile.Client, e *Exchange,
 ) *serverclient.Guess {
