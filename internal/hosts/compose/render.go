@@ -21,7 +21,8 @@ import (
 type Plan struct {
 	// Nodes lists the containers of each node, the main one first.
 	Nodes [][]string
-	// Settings are keys of the server file. Those in x-raftsim replace them.
+	// Settings are keys of the server file. Those in x-raftsim replace them, or extend a client that they
+	// leave to be guessed.
 	Settings map[string]any
 	// Ports holds the value of {port} for each node, or is nil. 0 stands for the port that the compose file implies.
 	Ports []int
@@ -83,7 +84,7 @@ func (p *Project) render(plan Plan, extension mapping) ([]byte, error) {
 func (p *Project) finish(plan Plan, file, extension mapping, origins map[string]string) ([]byte, error) {
 	// determinism: it fills a map under the same keys
 	for key, value := range plan.Settings {
-		if extension[key] == nil || key == "wire" || key == "client" {
+		if extension[key] == nil || key == "wire" || key == "client" && p.LacksClient() {
 			file[key] = value
 		}
 	}

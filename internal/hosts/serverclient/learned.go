@@ -16,9 +16,9 @@ type Learned struct {
 	OnlyNumbers bool
 }
 
-var writtenValue = regexp.MustCompile(`^(c\d+-\d+|alive|[1-9]\d*$)`)
+var writtenValue = regexp.MustCompile(`^(c\d+-\d+|alive)`)
 
-// IsValue reports whether a text is a value that the workload may have written, or a count.
+// IsValue reports whether a text is a value that the workload may have written.
 func IsValue(text string) bool { return writtenValue.MatchString(text) }
 
 // Numbers generates the numbers of a run's requests, and remembers those that stand for values.

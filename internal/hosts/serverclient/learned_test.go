@@ -26,12 +26,13 @@ func answer(in *Interpreter, q kv.Request, body string) (sent string, reply Repl
 
 func TestLearnedRefusalHidesNoValue(t *testing.T) {
 	hint := []serverfile.Match{{Pattern: regexp.MustCompile(`"leader":`)}}
+	key := "k1"
 	status := func(learned Learned, op kv.Op, body string) kv.Status {
 		cached, err := json.Marshal(learned)
 		require.NoError(t, err)
 		in := interpreterOf(parseClient(t, readWrite))
 		require.NoError(t, json.Unmarshal(cached, in.Learned))
-		_, reply := answer(&in, kv.Request{Op: op, Key: "k1"}, body)
+		_, reply := answer(&in, kv.Request{Op: op, Key: key}, body)
 		return reply.Status
 	}
 	const empty, stale = `{"leader": "n2", "v": ""}`, `{"leader": "n2", "v": "c1-4"}`
@@ -39,6 +40,11 @@ func TestLearnedRefusalHidesNoValue(t *testing.T) {
 	require.Equal(t, kv.OK, status(Learned{ReadRefusals: hint}, kv.Get, stale))
 	require.Equal(t, kv.OK, status(Learned{Refusals: hint}, kv.Get, empty), "only writes are refused in that way")
 	require.Equal(t, kv.Unknown, status(Learned{Refusals: hint}, kv.Put, stale))
+
+	const number = `{"leader": "n2", "v": 2}`
+	require.Equal(t, kv.Unknown, status(Learned{ReadRefusals: hint}, kv.Get, number), "no client has written it")
+	key = "counter1"
+	require.Equal(t, kv.OK, status(Learned{ReadRefusals: hint}, kv.Get, number))
 }
 
 func TestLearnedMissingKeyMatchesNoOtherResponse(t *testing.T) {

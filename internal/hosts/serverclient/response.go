@@ -119,16 +119,19 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 			return
 		}
 		reply := in.interpret(op, r)
+		value := &reply.Result.Value
+		count, notCount := strconv.Atoi(*value)
+		served := notCount == nil && count > 0
 		if !capability.IsCounter(op.vars["key"]) {
-			reply.Result.Value = cmp.Or(in.Numbers.values[reply.Result.Value], reply.Result.Value)
+			*value = cmp.Or(in.Numbers.values[*value], *value)
+			served = IsValue(*value)
 		}
 		refusals := in.Learned.Refusals
 		if op.Read != nil {
 			refusals = in.Learned.ReadRefusals
 		}
 		// A read that returns a value has been served, whatever else its response says. It may be a stale read.
-		served := op.Read != nil && IsValue(reply.Result.Value)
-		if reply.Err == nil && !served && serverfile.MatchesAny(refusals, r.Status, r.Body) {
+		if reply.Err == nil && (op.Read == nil || !served) && serverfile.MatchesAny(refusals, r.Status, r.Body) {
 			reply = failed(&ResponseError{r})
 		}
 		reply.Raw = &r
