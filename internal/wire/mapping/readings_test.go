@@ -56,5 +56,5 @@ func TestBodiesDecideWithoutAHint(t *testing.T) {
 	require.Equal(t, appendMessage, chosen(later, "/b", all...))
 	require.Empty(t, chosen(later, "/c", all...))
 	_, err = later.Map(Link{From: 1, To: 2}, &record.Record{Method: "/c", Problem: "the body is not JSON"})
-	require.ErrorContains(t, err, "wire.fields")
+	require.ErrorContains(t, err, "`wire: {fields: {request_vote: ")
 }

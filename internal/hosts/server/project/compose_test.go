@@ -62,7 +62,8 @@ func TestCompose(t *testing.T) {
 		text, err := p.ServerFile(t.Context())
 		require.NoError(t, err)
 		require.Contains(t, string(text), "port: 7005")
-		require.Contains(t, string(text), `ask node \d+`, "a follower's refusal is no acknowledgement")
+		require.Contains(t, strings.Join(summary, "\n"), `{unknown: ['"result": *"ask node']}`,
+			"a follower's refusal is no acknowledgement")
 
 		const calm = "duration: 3s\ncluster: {nodes: 3}\nclients: {count: 1, rate: 5/s}\nexpect: [{always: safety}]"
 		saved := filepath.Join(filepath.Dir(p.Files[0]), "server.yaml")

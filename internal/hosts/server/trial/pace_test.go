@@ -55,6 +55,7 @@ func TestRefusalByDeposedLeaderGetsNoAdviceOnTheFile(t *testing.T) {
 	require.NoError(t, err)
 	u, response := &Trial{file: file, client: &workload.Trial{}}, &serverclient.Response{Body: []byte("ERR")}
 	read := &Exchange{node: 1, Request: kv.Request{Op: kv.Get, Key: missingKey}, Reply: serverclient.Reply{Raw: response}}
+	read.Err = &serverclient.ResponseError{}
 	u.exchanges = append(u.exchanges, read)
 	u.client.Problem = workload.Problem{Step: workload.ReadOfMissingKey, Node: 1, Err: &serverclient.ResponseError{}}
 	require.ErrorContains(t, u.trialProblem(nil, nil), `set client: {"line":{"missing":`)
