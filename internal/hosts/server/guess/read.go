@@ -94,6 +94,8 @@ type readSamples struct {
 	successes map[kv.Op][]*serverclient.Response
 	// doubtful holds the reads that the client has accepted, although they have returned no value.
 	doubtful []*trial.Exchange
+	// unclear is an error with which a node that serves reads has answered one of a missing key, or nil.
+	unclear *serverclient.Response
 	// local is set if a follower has returned a value without its peers, and anyNode if a node that did not lead has
 	// returned one at all.
 	local, anyNode bool
@@ -121,7 +123,9 @@ func (o *operationTrial) sampleReads() *readSamples {
 	}
 	for _, id := range append(o.followers(), o.writer) {
 		if add(o.call(o.client, id, kv.Get, key), false) {
-			add(o.call(o.client, id, kv.Get, o.newKey(kv.Get)), true)
+			if e := o.call(o.client, id, kv.Get, o.newKey(kv.Get)); !add(e, true) && e.Raw != nil {
+				s.unclear = e.Raw
+			}
 			s.anyNode = s.anyNode || id != o.writer
 		}
 	}
@@ -167,6 +171,10 @@ func (o *operationTrial) learnRead(found *server.Profile, guessed bool) error {
 	o.trial.Cluster().Profile().Learned = found.Learned
 	if i := slices.IndexFunc(alike, func(e *trial.Exchange) bool { return e.Result.Value != "" }); i >= 0 {
 		return fmt.Errorf("%v, which is neither a value nor a refusal", alike[i])
+	}
+	if s.unclear != nil {
+		found.Notef("a node reports a missing key with %v, which cannot be told from a refusal, so those reads are not "+
+			"checked", s.unclear)
 	}
 	open := o.client.Spec().Reads.Line == 0
 	switch {

@@ -1,11 +1,14 @@
 package guess_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/checker"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
@@ -13,6 +16,7 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
+	"raftsim/raft/kv"
 	"raftsim/scenarios"
 )
 
@@ -70,13 +74,20 @@ func TestLearnedKeysHideNoStaleRead(t *testing.T) {
 				under, summary, err := project.OpenContext(t.Context(), file("json, "+quirks, client))
 				require.NoError(t, err)
 				require.Contains(t, strings.ReplaceAll(strings.Join(summary, "\n"), `\"`, `"`), learned)
-				buggy, err := project.Open(file("json, local-get, "+quirks, client))
+				buggy, notes, err := project.OpenContext(t.Context(), file("json, local-get, "+quirks, client))
 				require.NoError(t, err)
+				// A bare error with a hint is exactly the refusal of the correct server.
+				unclear := strings.Contains(strings.Join(notes, "\n"), "cannot be told from a refusal")
+				require.Equal(t, quirks == "hint, bare", unclear, notes)
 				for _, scenario := range []string{neverReplicated, noLongerUpdated} {
 					r := scenariotest.Play(t, scenario, scenarios.Options{Subject: under})
 					require.Equal(t, scenarios.Pass, r.Verdict, "%s\n%s", r.Line(), summary)
 					r = scenariotest.Play(t, scenario, scenarios.Options{Subject: buggy})
 					require.Equal(t, script.Linearizability, r.Property, r.Line())
+					lateMiss := slices.ContainsFunc(r.History.Operations(), func(o checker.Operation) bool {
+						return o.Op == kv.Get && !o.Unknown && o.Result.Value == "" && o.Call > 5*time.Second
+					})
+					require.True(t, lateMiss || unclear || scenario != neverReplicated, "n3's reads of missing keys count")
 				}
 			})
 		}

@@ -61,4 +61,7 @@ func TestRefusalByDeposedLeaderGetsNoAdviceOnTheFile(t *testing.T) {
 	require.ErrorContains(t, u.trialProblem(nil, nil), `set client: {"line":{"missing":`)
 	u.consensus.leaders = unstableLeaders
 	require.NotContains(t, u.trialProblem(nil, nil).Error(), "missing\":")
+
+	read.Err, read.Result.Value = nil, "c1-1"
+	require.Empty(t, u.missingKeys(read), "the value of another key is a bug")
 }

@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -101,7 +102,8 @@ func (u *Trial) missingKeys(e *Exchange) string {
 // learnRead adds the place of the value, or the response for a missing key, if the read fails for lack of that key.
 func (u *Trial) learnRead() error {
 	e, client := u.failedRead(), &u.file.Client
-	if e == nil || u.client.Done() {
+	// A follower may word its responses differently, and the leader's show a lost write.
+	if e == nil || u.client.Done() || e.node != cmp.Or(u.stopwatch.leader, e.node) {
 		return nil
 	}
 	// An error without a reason may be a crash of the handler, which can also happen to a key that exists.
