@@ -89,6 +89,7 @@ func TestGuessedClients(t *testing.T) {
 		},
 		"no replication": {"http, no-replication", "", 0, "PUT /kv/{key} waits at the leader, which sends no entry"},
 		"member changes": {"http, changes-members", "", 0, ""},
+		"only a write":   {"json, hint", jsonWrite, capability.Writes, ""},
 		"client: none":   {"http", "client: none", 0, ""},
 		"guess: false":   {"http", notesClient + "  guess: false", readWrite, ""},
 	} {
