@@ -146,6 +146,9 @@ func (c *Checker) report(at Moment, v *Violation) *Violation {
 	return c.first
 }
 
+// keepFirst is rarely called. Inlined, it would make every check save its registers.
+//
+//go:noinline
 func (c *Checker) keepFirst(at Moment, v *Violation) {
 	if c.first == nil && !c.waives(v) {
 		v.Moment = at

@@ -189,8 +189,7 @@ func quorum(
 	if g == nil {
 		return true, nil, nil
 	}
-	lists := [...][]raftdef.Member{g.Voters, g.Outgoing}
-	for l, list := range lists {
+	for l, list := range [][]raftdef.Member{g.Voters, g.Outgoing} {
 		if l == 1 && len(list) == 0 {
 			break
 		}

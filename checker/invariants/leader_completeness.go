@@ -29,6 +29,9 @@ func (c *Checker) leaderCompleteness(s *step) *Violation {
 	}
 	// The term may be later than the commitment's, never earlier: see commitment.
 	term := c.commits[len(c.commits)-1].term
+	if term >= c.led { // no later term has had a leader
+		return nil
+	}
 	for k := 1; k < len(c.nodes); k++ {
 		other := &c.nodes[k]
 		if other != s.n && other.seen.leads() && other.seen.term > term && !holds(&other.log, &c.committed, s.claim) {

@@ -105,7 +105,9 @@ func (c *Checker) observe(at Moment, n *node, o *Observation, changed change) *V
 			s.n, s.o, s.at, s.changed, s.was, s.known = n, o, at, changed, &n.seen, c.Committed()
 			c.updateShadow(s)
 			for due := concerned[s.changed&anyChange] & c.on; due != 0 && c.first == nil; due &= due - 1 {
-				c.record(s.at, invariants[bits.TrailingZeros32(uint32(due))].check(c, s))
+				if v := invariants[bits.TrailingZeros32(uint32(due))].check(c, s); v != nil {
+					c.keepFirst(at, v)
+				}
 			}
 			if c.first == nil && (s.elected || s.claim != 0) {
 				c.promiseToSelf(s)
@@ -216,8 +218,7 @@ func (c *Checker) takeLog(s *step) {
 		} else {
 			last = c.resume(s, last, i, e)
 		}
-		place := log.add()
-		place.term, place.hash = last.term, last.hash // in two words, as they are read soon
+		*log.add() = last
 		if match && i > log.vague && !c.matching.add(i, last) && s.mismatch == 0 {
 			s.mismatch, s.changed = i, s.changed|diverged
 		}
