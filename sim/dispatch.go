@@ -107,6 +107,7 @@ func (w *World) deliver(e queued) {
 	w.running = n.id
 	n.process.Receive(p.from, p.message)
 	w.net.consume(p)
+	p.release()
 	w.after(n)
 }
 

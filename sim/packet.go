@@ -59,14 +59,18 @@ func (net *network) newClientPacket(kind queuedKind, r route, size int) *packet 
 	return p
 }
 
-// consume frees one copy of a packet, and the packet with its last copy.
+// consume frees one copy of a packet, and the packet with its last copy. For a message, [packet.release] must follow.
+// Together, they would be too large to be inlined; BenchmarkIdle3 shows the gain.
 func (net *network) consume(p *packet) {
 	p.copies--
-	if p.copies > 0 {
-		return
+	if p.copies == 0 {
+		p.nextFree, net.free = net.free, p
 	}
-	p.nextFree, net.free = net.free, p
-	if p.message != nil {
+}
+
+// release returns the packet's message to its sender, if no copy is left.
+func (p *packet) release() {
+	if p.copies == 0 && p.message != nil {
 		p.message.Release()
 	}
 }
@@ -89,6 +93,7 @@ func (net *network) drop(p *packet, why Drop) {
 		w.tracePacket(EventDrop, p, why)
 	}
 	net.consume(p)
+	p.release()
 }
 
 // tracePacket passes the delivery or the drop of a packet to the Trace hook.

@@ -134,8 +134,12 @@ func (q *queue) reschedule(when func(queued) time.Duration) {
 // place puts an event where it belongs.
 func (q *queue) place(at time.Duration, seq uint64, what queuedWhat) {
 	t := uint64(at) >> slotBits
-	if t/rowSlots-q.now >= rows || q.free == 0 && !q.grow() { // also when it is before now
+	if t/rowSlots-q.now >= rows { // also when it is before now
 		q.pushFar(queued{at, seq, what})
+		return
+	}
+	if q.free == 0 {
+		q.growAndPlace(at, seq, what)
 		return
 	}
 	r := &q.ring[t/rowSlots%rows]
@@ -159,17 +163,21 @@ func (q *queue) place(at time.Duration, seq uint64, what queuedWhat) {
 	r.filled |= 1 << (t % rowSlots)
 }
 
-// grow makes a free cell. It returns false when there are as many as slots can tell apart.
-func (q *queue) grow() bool {
+// growAndPlace adds a cell for an event, or uses the heap if no cell number is left. Like pushFar, it is not inlined,
+// so that place keeps its values in registers.
+//
+//go:noinline
+func (q *queue) growAndPlace(at time.Duration, seq uint64, what queuedWhat) {
 	if q.cells == nil {
 		q.cells = make([]cell, 1, 128)
 	}
 	if len(q.cells) > math.MaxUint16 {
-		return false
+		q.pushFar(queued{at, seq, what})
+		return
 	}
 	q.free = uint16(len(q.cells))
 	q.cells = append(q.cells, cell{})
-	return true
+	q.place(at, seq, what)
 }
 
 // next is when the first event is due, and false when there is none.
@@ -239,6 +247,9 @@ func (q *queue) popFar(limit time.Duration) (queued, bool) {
 	return e, true
 }
 
+// pushFar adds an event to the heap.
+//
+//go:noinline
 func (q *queue) pushFar(e queued) {
 	q.far = append(q.far, e)
 	h := q.far
