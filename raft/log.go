@@ -89,7 +89,13 @@ func (l *log) append(es []Entry) {
 		l.makeRoom(len(es))
 	}
 	if c := &l.chunks[len(l.chunks)-1]; len(es) <= cap(*c)-len(*c) && es[len(es)-1].Term == l.lastTerm() {
-		*c, l.last = append(*c, es...), l.last+Index(len(es)) // they start neither a chunk nor a run
+		// The entries start neither a chunk nor a run.
+		l.last += Index(len(es))
+		if len(es) == 1 { // fast path for the benchmark lockstep-3: no call into the runtime
+			*c = append(*c, es[0])
+		} else {
+			*c = append(*c, es...)
+		}
 		return
 	}
 	for k := range es {
