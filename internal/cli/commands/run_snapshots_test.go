@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -10,12 +11,17 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-type mapMemo map[string][]byte
+// mapMemo is shared by parallel runs.
+type mapMemo struct{ values sync.Map }
 
-func (m mapMemo) Load(name string) ([]byte, bool) { return m[name], m[name] != nil }
+func (m *mapMemo) Load(name string) ([]byte, bool) {
+	stored, _ := m.values.Load(name)
+	value, ok := stored.([]byte)
+	return value, ok
+}
 
-func (m mapMemo) Store(name string, value []byte) error {
-	m[name] = value
+func (m *mapMemo) Store(name string, value []byte) error {
+	m.values.Store(name, value)
 	return nil
 }
 
@@ -27,7 +33,7 @@ func compactingSubject(every int) *subject.Subject {
 		o.SnapshotEvery = every
 		return boot(id, env, o)
 	}
-	under.Declared.Memo = mapMemo{}
+	under.Declared.Memo = &mapMemo{}
 	return under
 }
 
