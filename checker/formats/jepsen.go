@@ -61,6 +61,7 @@ func readJepsen(text []byte, d dialect, src *source) (*History, error) {
 	if err := checkWorkload(j.events); err != nil {
 		return nil, err
 	}
+	j.dropVersions()
 	j.reading = reading{tuples: independent(j.events), lockNames: src.options.LockValue == LockValueName}
 	if err := j.interpret(); err != nil {
 		return nil, err
@@ -99,11 +100,12 @@ func (j *jepsenHistory) history() *History {
 			nilReads++
 		}
 	}
-	if !keyed && j.data == registers && !d.porcupine {
+	if !keyed && j.data == registers && !d.porcupine && j.versioned == 0 {
 		h.Initial = []string{"", "0"} // Knossos defaults to nil, and its own test histories start at 0
 	}
 	j.times.report(h)
 	h.note(j.failed, "failed operation", "left out: :fail means that it did not happen")
+	h.note(j.versioned, "event", "with [version value]: the values are checked, but not the versions")
 	h.note(j.refused, "lock operation", "that returned false left out")
 	h.note(nilReads, "read", "of nil not checked: Knossos accepts nil in any state")
 	if nilReads > 0 {

@@ -31,6 +31,8 @@ type eventLog struct {
 	damagedLine int
 	times       timeOrder
 	ignored     ignoredData
+	// versioned counts the events from whose values a version was removed.
+	versioned int
 }
 
 // add appends an event, unless it belongs to the nemesis, Jepsen's fault injector.

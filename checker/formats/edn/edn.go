@@ -223,7 +223,8 @@ func (r *Reader) form(depth int) (Value, error) {
 	return r.word()
 }
 
-// dispatch reads what begins with #: a set, a tagged form, or a number without digits such as ##Inf.
+// dispatch reads a form that begins with #: a set, a tagged form, or a number without digits such as ##Inf. Clojure
+// also prints regular expressions and vars, which become symbols with their source text.
 func (r *Reader) dispatch(depth int) (Value, error) {
 	r.at++
 	if r.at == len(r.text) {
@@ -236,6 +237,11 @@ func (r *Reader) dispatch(depth int) (Value, error) {
 	case '#':
 		r.at++
 		return Value{Kind: Number, Text: r.token()}, nil
+	case '\'':
+		name := "#" + r.token()
+		return Value{Kind: Symbol, Text: name}, checkVisible(name)
+	case '"':
+		return r.regexp()
 	}
 	if r.token() == "" {
 		return Value{}, errors.New("a # without a tag")
@@ -244,6 +250,21 @@ func (r *Reader) dispatch(depth int) (Value, error) {
 		return Value{}, err
 	}
 	return r.form(depth + 1)
+}
+
+// regexp reads a regular expression from its opening quote. A backslash protects any character.
+func (r *Reader) regexp() (Value, error) {
+	for i := r.at + 1; i < len(r.text); i++ {
+		switch r.text[i] {
+		case '\\':
+			i++
+		case '"':
+			text := r.text[r.at-1 : i+1]
+			r.at, r.line = i+1, r.line+bytes.Count(text, []byte("\n"))
+			return Value{Kind: Symbol, Text: string(text)}, nil
+		}
+	}
+	return Value{}, errors.New("a regular expression has no closing quote")
 }
 
 // items reads up to a closing bracket.
