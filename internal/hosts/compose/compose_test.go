@@ -142,7 +142,8 @@ nodes:
     command: [/bin/other]
     env:
       ID: "2"
-    aliases: [raft-two, second]
+    aliases: [node2.shop_raft, raft-two, raft-two.shop_raft, second, second.shop_raft,
+      two.shop_raft]
     extra_hosts:
       outside: host-gateway
     files:
@@ -158,7 +159,8 @@ nodes:
     command: [/store, --id, "10", --format, "{{name}} {open_brace}id+1}"]
     env:
       ID: "10"
-    aliases: [shop-node10-1, shop_node10_1]
+    aliases: [node10.shop_raft, shop-node10-1, shop-node10-1.shop_raft, shop_node10_1,
+      shop_node10_1.shop_raft]
     ip: [10.5.0.20]
     mounts: ["./conf:/etc/store:ro", "./conf/token:/run/secrets/token:ro"]
     ports: ["8010:8000"]
@@ -166,19 +168,21 @@ nodes:
 services:
   client-1:
     image: busybox
-    aliases: [client, shop-client-1, shop_client_1]
+    aliases: [client, client.shop_raft, shop-client-1, shop-client-1.shop_raft, shop_client_1,
+      shop_client_1.shop_raft]
     depends_on:
       db: started
     restart: always
   client-2:
     image: busybox
-    aliases: [client, shop-client-2, shop_client_2]
+    aliases: [client, client.shop_raft, shop-client-2, shop-client-2.shop_raft, shop_client_2,
+      shop_client_2.shop_raft]
     depends_on:
       db: started
     restart: always
   db:
     image: "postgres:15"
-    aliases: [database, shop-db-1, shop_db_1]
+    aliases: [database, db.shop_raft, shop-db-1, shop-db-1.shop_raft, shop_db_1, shop_db_1.shop_raft]
     healthcheck:
       command: [/bin/sh, -c, pg_isready]
       interval: 5s
@@ -186,7 +190,7 @@ services:
       timeout: 2s
   init:
     image: busybox
-    aliases: [shop-init-1, shop_init_1]
+    aliases: [init.shop_raft, shop-init-1, shop-init-1.shop_raft, shop_init_1, shop_init_1.shop_raft]
 `, string(text))
 
 	ten := derive(t, p, "node2", "node10").Layout.Main(2)

@@ -77,9 +77,10 @@ func (c container) hostname() string {
 	return c.Hostname
 }
 
-// dnsNames returns the names under which Docker's DNS knows the container in one of its networks.
-func (p *Project) dnsNames(c container, network *types.ServiceNetworkConfig) []string {
-	names := []string{c.ContainerName, c.Hostname}
+// dnsNames returns the names under which Docker's DNS knows the container in its network with a key, or "". Each may
+// be followed by the network's name.
+func (p *Project) dnsNames(c container, key string) []string {
+	names, network := []string{c.ContainerName, c.Hostname}, c.Networks[key]
 	if c.ContainerName == "" {
 		names = append(names, fmt.Sprintf("%s-%s-%d", p.model.Name, c.Name, c.number),
 			fmt.Sprintf("%s_%s_%d", p.model.Name, c.Name, c.number)) // before Compose 2
@@ -93,17 +94,23 @@ func (p *Project) dnsNames(c container, network *types.ServiceNetworkConfig) []s
 	if network != nil {
 		names = append(names, network.Aliases...)
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	if domain := p.model.Networks[key].Name; domain != "" {
+		for _, name := range names {
+			names = append(names, name+"."+domain)
+		}
+	}
+	return names
 }
 
 // aliases returns all names of the container, in any network or link.
 func (p *Project) aliases(c container) []string {
 	var names []string
 	if len(c.Networks) == 0 {
-		names = p.dnsNames(c, nil)
+		names = p.dnsNames(c, "")
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.Networks)) {
-		names = append(names, p.dnsNames(c, c.Networks[key])...)
+		names = append(names, p.dnsNames(c, key)...)
 	}
 	for _, s := range p.services() {
 		names = append(names, linkAliases(s, c.Name)...)
@@ -126,8 +133,8 @@ func linkAliases(from *types.ServiceConfig, to string) []string {
 func (p *Project) namesSeenBy(from, to container) []string {
 	names := linkAliases(from.ServiceConfig, to.Name)
 	for _, key := range slices.Sorted(maps.Keys(from.Networks)) {
-		if network, shared := to.Networks[key]; shared {
-			names = append(names, p.dnsNames(to, network)...)
+		if _, shared := to.Networks[key]; shared {
+			names = append(names, p.dnsNames(to, key)...)
 		}
 	}
 	return names
