@@ -30,6 +30,8 @@ type Caller struct {
 	Color, ColorErr, Live bool
 	// Keys is set if stdin is a terminal.
 	Keys bool
+	// Columns is the width of the terminal.
+	Columns int
 }
 
 // Remote is the user's machine, as a process on another one reaches it.
@@ -47,13 +49,13 @@ type Remote interface {
 // Caller describes this process's user.
 func (s Streams) Caller() Caller {
 	in, ok := s.In.(*os.File)
-	return Caller{s.Typed, s.Recorded, s.color, s.colorErr, s.Live, ok && term.IsTerminal(int(in.Fd()))}
+	return Caller{s.Typed, s.Recorded, s.color, s.colorErr, s.Live, ok && term.IsTerminal(int(in.Fd())), s.columns()}
 }
 
 // OnBehalfOf returns streams for a user on another machine.
 func (s Streams) OnBehalfOf(c Caller, machine Remote) Streams {
 	s.Typed, s.Recorded, s.color, s.colorErr, s.Live = c.Typed, c.Recorded, c.Color, c.ColorErr, c.Live
-	s.Remote, s.remoteKeys = machine, c.Keys
+	s.Remote, s.remoteKeys, s.remoteColumns = machine, c.Keys, c.Columns
 	return s
 }
 

@@ -43,7 +43,7 @@ func TestProgressLive(t *testing.T) {
 
 	got = progressing(t, true, 3, strings.Repeat("long", 40), 100*time.Millisecond, time.Second)
 	line, _, _ := strings.Cut(strings.TrimPrefix(got, "\r\x1b[K"), "\r")
-	require.Len(t, []rune(line), lineWidth)
+	require.Len(t, []rune(line), 79)
 	require.True(t, strings.HasSuffix(line, "…"))
 }
 

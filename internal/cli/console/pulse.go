@@ -29,8 +29,6 @@ const (
 	// plainFirst and plainEvery are the same for a file or a pipe, where every line stays.
 	plainFirst = 2 * time.Second
 	plainEvery = 8 * time.Second
-	// lineWidth is what fits into a narrow terminal: a line that wraps cannot be rewritten.
-	lineWidth = 79
 )
 
 // Pulse begins to show a line, until stop.
@@ -105,9 +103,6 @@ func (p *Pulse) show() {
 	if !p.s.Live {
 		p.s.Sayf("%s\n", line)
 		return
-	}
-	if r := []rune(line); len(r) > lineWidth {
-		line = string(r[:lineWidth-1]) + "…"
 	}
 	if line != p.shown {
 		p.s.ShowStatus("%s", line)

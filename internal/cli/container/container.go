@@ -43,6 +43,8 @@ type Caller struct {
 	Color, ColorErr, Live bool
 	// Keys is set if stdin is a terminal.
 	Keys bool
+	// Columns is the width of the terminal.
+	Columns int
 }
 
 // Docker runs the docker command. Its error is the first line that the command printed.
