@@ -242,12 +242,21 @@ func (p *Check) restartAborted() (restarted bool) {
 
 // HealForTest is [Check.HealVoters] for a test that has to bring about elections.
 func (p *Check) HealForTest() bool {
-	if p.easyLatency() > 0 {
+	gap := p.TestObstacle()
+	if gap.Reason == "" {
 		return p.HealVoters()
 	}
-	p.giveUp(exemptTimeouts, p.TightSettings())
-	p.CannotCheck(capability.Gap{Reason: p.Lack, Remedy: settingsRemedy}, false)
+	p.giveUp(exemptTimeouts, gap.Reason)
+	p.CannotCheck(gap, false)
 	return false
+}
+
+// TestObstacle names the timeouts that keep [Check.HealForTest] from healing any node. Without them, it has no reason.
+func (p *Check) TestObstacle() capability.Gap {
+	if p.easyLatency() > 0 {
+		return capability.Gap{}
+	}
+	return capability.Gap{Reason: p.TightSettings(), Remedy: settingsRemedy}
 }
 
 // HealVoters heals all voters that have their data, and reports whether they are a quorum.
