@@ -35,12 +35,14 @@ func overlap(messages []observation) string {
 		from, to leadership
 	}
 	type commits struct{ last, low, drops int64 }
-	campaigned, votes := map[leadership]bool{}, map[link]int{}
+	// led marks the candidates that have sent a leader's message. A loser may send heartbeats too, as any node may.
+	campaigned, led, votes := map[leadership]bool{}, map[leadership]bool{}, map[link]int{}
 	// followed holds the leadership that each node has last accepted from each other node.
 	followed, returns := map[[2]raftdef.NodeID]leadership{}, map[change]int{}
 	lastOfPair, announced := map[[2]raftdef.NodeID]leadership{}, map[heartbeat]commits{}
 	for _, o := range messages {
 		own, answered := leadership{o.from, o.term}, leadership{o.to, o.term}
+		led[own] = led[own] || o.kind.FromLeader() && campaigned[own]
 		switch {
 		case o.kind == wire.Vote:
 			campaigned[own] = true
@@ -59,7 +61,7 @@ func overlap(messages []observation) string {
 			}
 			c.last = o.commit
 			announced[key] = c
-		case (o.kind == wire.AppendReply || o.kind == wire.HeartbeatReply) && o.accepted && campaigned[answered]:
+		case (o.kind == wire.AppendReply || o.kind == wire.HeartbeatReply) && o.accepted && led[answered]:
 			// Either two nodes follow each other, or one node follows another in two terms.
 			pair, direction := [2]raftdef.NodeID{min(o.from, o.to), max(o.from, o.to)}, [2]raftdef.NodeID{o.from, o.to}
 			for i, previous := range [2]leadership{lastOfPair[pair], followed[direction]} {
