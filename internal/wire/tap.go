@@ -100,15 +100,24 @@ func (t *Tap) Failed(request *Message, text string) {
 	}
 }
 
-// SkipObserver is an [Observer] that also hears of traffic that may have been a Raft message.
+// Skip is traffic between two nodes that may have been a Raft message.
+type Skip struct {
+	From, To raftdef.NodeID
+	// Clause describes it, and says how to have it decoded.
+	Clause string
+	// OnlyTimers is set if it can have been a heartbeat, but no vote, acknowledgement or part of a log.
+	OnlyTimers bool
+}
+
+// SkipObserver is an [Observer] that also hears of such traffic.
 type SkipObserver interface {
-	Skipped(from, to raftdef.NodeID, clause string)
+	Skipped(Skip)
 }
 
 // Skipped reports such traffic. The checks go on, but the absence of a message no longer proves anything.
-func (t *Tap) Skipped(from, to raftdef.NodeID, clause string) {
+func (t *Tap) Skipped(s Skip) {
 	if o, ok := t.observer.(SkipObserver); ok {
-		o.Skipped(from, to, clause)
+		o.Skipped(s)
 	}
 }
 

@@ -85,6 +85,7 @@ func silences(cause, effect *Failure) bool {
 // or there have been too many elections.
 func ShowsSilence(f *Failure) bool {
 	k := failure.Lookup(f.Property, f.Code)
-	return k != nil && k != failure.MessageStorm && (k.Unavailable() || k.Check == script.Progress ||
+	loops := k == failure.MessageStorm || k == failure.ForwardingLoop
+	return k != nil && !loops && (k.Unavailable() || k.Check == script.Progress ||
 		k == timers.ElectionLate || k == timers.HeartbeatLate || k == failure.TooMany && f.Fields.Reason == "elections")
 }

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft/raftdef"
 )
 
 // This file keeps the failures of raftsim and of decoders from being reported as the subject's.
@@ -27,38 +27,63 @@ func (w *Watch) asError(f Finding) Finding {
 		// A sandboxed program has a process of its own, so it cannot panic in this one.
 		own.Detail = fmt.Sprintf("the testbed panicked in an event of %v, which is a bug in raftsim: %s",
 			f.Fields.Node, f.Fields.Reason)
-	case w.wire != nil && w.wire.refutation(&f) != "":
-		own.Detail = fmt.Sprintf("%s, so a Raft message may be missing and this is not certain: %s: %s; "+
-			"decode that message, or return [] if it is not Raft's", w.wire.refutation(&f), f.Property, f.Detail)
+	case w.wire.refutation(&f) != nil:
+		s := w.wire.refutation(&f)
+		own.Detail = fmt.Sprintf("raftsim may have missed a Raft message: at %v, %s. So this is not certain: %s: %s",
+			s.at.Round(time.Millisecond), s.Clause, f.Property, f.Detail)
 	default:
 		return f
 	}
 	return own
 }
 
-// refutation describes undecoded traffic that could refute a violation, or returns "". A majority consists of replies
-// to the accused node, so no other node's traffic can complete one.
-func (ww *wireWatch) refutation(f *Finding) string {
-	availability := []string{script.Progress, script.LeaderPresent, script.CountsHold, script.TimingHolds}
-	switch onWire := f.Origin == failure.FromWire; {
-	case onWire && check.NeedsVoters(f.Property, f.Code):
-		return ww.skipped[f.Fields.Node]
-	case onWire && check.NeedsLogs(f.Property, f.Code), !onWire && slices.Contains(availability, f.Property):
-		return ww.skipped[raftdef.None]
+// skip is the latest traffic of one sort that was not decoded.
+type skip struct {
+	wire.Skip
+	at time.Duration
+}
+
+// refutation returns undecoded traffic that could refute a finding which rests on the absence of a message, or nil.
+func (ww *wireWatch) refutation(f *Finding) *skip {
+	if ww == nil {
+		return nil
 	}
-	return ""
+	availability := []string{script.Progress, script.LeaderPresent, script.CountsHold, script.TimingHolds}
+	onWire, fields := f.Origin == failure.FromWire, &f.Fields
+	i := slices.IndexFunc(ww.skipped, func(s skip) bool {
+		involved := s.From == fields.Node || s.To == fields.Node
+		switch {
+		case onWire && check.NeedsVoters(f.Property, f.Code): // a majority consists of replies to the accused node
+			return involved && !s.OnlyTimers
+		case onWire:
+			return check.NeedsLogs(f.Property, f.Code) && !s.OnlyTimers
+		case f.Origin == failure.FromAbort || !slices.Contains(availability, f.Property):
+			return false
+		}
+		switch fields.Stall {
+		case failure.StallNodeDown, failure.StallUnserved, failure.StallTermIgnored, failure.StallUncommitted:
+			return false // clients or decoded messages show these
+		case failure.StallNoCampaign, failure.StallNoWinner, failure.StallUnstable:
+			// A message shows no leader if it precedes the stall. Nor does a heartbeat whose receiver keeps campaigning.
+			receiver, _ := ww.w.Wire(s.To)
+			return s.at >= fields.From && (!s.OnlyTimers || receiver.CampaignedAt <= (fields.From+f.At)/2)
+		case failure.StallBehind: // a heartbeat shows that a node follows, but does not repair its log
+			return involved && (!s.OnlyTimers || f.Code == "not-following")
+		}
+		return true
+	})
+	if i < 0 {
+		return nil
+	}
+	return &ww.skipped[i]
 }
 
 // Skipped implements [wire.SkipObserver].
-func (ww *wireWatch) Skipped(from, to raftdef.NodeID, clause string) {
-	if ww.skipped == nil {
-		ww.skipped = map[raftdef.NodeID]string{}
-	}
-	for _, id := range []raftdef.NodeID{raftdef.None, from, to} {
-		if ww.skipped[id] == "" {
-			ww.skipped[id] = fmt.Sprintf("at %v, %s", ww.w.world.Now().Round(time.Millisecond), clause)
-		}
-	}
+func (ww *wireWatch) Skipped(s wire.Skip) {
+	ww.skipped = slices.DeleteFunc(ww.skipped, func(old skip) bool {
+		return old.From == s.From && old.To == s.To && old.OnlyTimers == s.OnlyTimers
+	})
+	ww.skipped = append(ww.skipped, skip{s, ww.w.world.Now()})
 }
 
 var (

@@ -72,6 +72,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.schedule = env.Draw("thread schedule", 1<<62)
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
 	h.net.SetTap(config.Tap)
+	h.net.SetFullTap(config.FullTap)
 	h.net.Forward, h.net.Redirect, h.net.ExtraAddrs = config.Forward, config.Redirect, config.ExtraAddrs
 	h.net.LossResets = config.LossResets
 	if err := h.mountAll(); err != nil {

@@ -10,6 +10,14 @@ import (
 	"raftsim/internal/linux/kernel/vfs"
 )
 
+// Caller returns the ID of the process that is running or has run last, or 0. A [Tap] may call it.
+func (h *Host) Caller() int {
+	if h.current == nil {
+		return 0
+	}
+	return h.current.pid
+}
+
 // Peek returns the bytes from an offset on of a file that a guest has opened, or nil if there is no such file. The
 // absolute path must not lead through a symbolic link. Peek changes nothing, so a [Tap] may call it.
 func (h *Host) Peek(path string, offset int64) []byte {

@@ -48,6 +48,9 @@ func (*Host) Capture(string, []string, func(Job) io.WriteCloser) {}
 // Mirror shows a directory of another host's drive.
 func (*Host) Mirror(string, vfs.Source) {}
 
+// Caller returns the ID of the process that is running or has run last.
+func (*Host) Caller() int { return 0 }
+
 // Storage returns the configuration of the host's stored files.
 func (*Host) Storage() Config { return Config{} }
 

@@ -136,7 +136,7 @@ func (m *Mapper) classify(
 	case named == wire.Heartbeat && s.append:
 		return wire.Append
 	case named == wire.Heartbeat:
-		// Followers may send heartbeats too, so the message must show that it is a leader's.
+		// Followers may send heartbeats too. One that names no leader is left to [Mapper.isLeadersHeartbeat].
 		if all.find(m.names[leaderID], isScalar) == nil {
 			return 0
 		}

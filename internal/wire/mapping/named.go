@@ -22,6 +22,9 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	request, id := m.findRequest(*link, r, all, groupName)
 	x := extraction{mapper: m, fields: all, kind: m.classify(r, all, label, named, request)}
 	x.label, x.named, x.scripted, x.response = label, named.IsReply(), r.Scripted, r.Reply
+	if x.kind == 0 && named == wire.Heartbeat && m.isLeadersHeartbeat(*link, &x) {
+		x.kind = named
+	}
 	message := x.message()
 	switch {
 	case message != nil:
@@ -34,7 +37,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	case r.Scripted && named != 0 && x.kind == named && !named.IsReply():
 		m.failure = fmt.Errorf("the decoder's %s has no term; its fields are %s", label, strings.Join(all.paths(nil), ", "))
 	case len(all) > 0:
-		m.seen.skipped(label, &x)
+		m.skipped(*link, &x)
 	}
 
 	connected := r.Protocol.Connected() && !r.OneWay

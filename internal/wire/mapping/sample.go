@@ -31,6 +31,7 @@ type sample struct {
 	writes int
 	// waitsForAcks is set if a write stayed unanswered while the followers' acknowledgements were held.
 	waitsForAcks bool
+	elections    elections
 }
 
 type linkedRecord struct {
@@ -53,6 +54,10 @@ func (m *Mapper) MarkSettled(writes int) {
 	if s := m.sample; s.size <= maxSample {
 		s.settled, s.writes = len(s.messages), writes
 	}
+	m.seen.others = slices.Clone(m.seen.others)
+	for i := range m.seen.others {
+		m.seen.others[i].FaultFree = true
+	}
 }
 
 // MarkFault records that a fault begins. Later messages teach no habit, even if the cluster has never settled.
@@ -62,6 +67,7 @@ func (m *Mapper) MarkFault() { m.sample.faults = cmp.Or(m.sample.faults, len(m.s
 func (m *Mapper) MarkWaitsForAcks() { m.sample.waitsForAcks = true }
 
 func (s *sample) add(m *wire.Message) {
+	s.elections.add(m)
 	s.size += 1 + len(m.Entries)
 	if s.size <= maxSample {
 		kept := *m

@@ -16,8 +16,10 @@ import (
 type observed struct {
 	protocol record.Protocol
 	kinds    [wire.Kinds]observedKind
-	// others describes the first messages that were not recognized.
-	others [4]string
+	// others lists the first messages that were not recognized.
+	others []unrecognized
+	// ownHeartbeat is the method of a heartbeat that names no leader, while only leaders have sent it.
+	ownHeartbeat string
 	// problem is the reason why a record could not be decoded.
 	problem string
 	// hasEntries is set by the first entry, and hiddenMembers by a configuration without members.
@@ -135,56 +137,6 @@ func (x *extraction) candidates(r role) []string {
 		}
 	}
 	return names
-}
-
-// skipped notes a message that was not recognized. Those with a term displace the others.
-func (o *observed) skipped(label string, x *extraction) {
-	_, hasTerm := x.number(term)
-	if hasTerm && x.kind == 0 {
-		o.unknownLabels = appendNew(o.unknownLabels, label)
-	}
-	slot := slices.Index(o.others[:], "")
-	if x.kind != 0 || hasTerm {
-		slot = slices.IndexFunc(o.others[:], func(text string) bool { return !strings.Contains(text, "wire.fields") })
-	}
-	prefix := strings.TrimSpace(label + " {")
-	isList := len(x.fields) == 1 && x.fields[0].name == "" && x.fields[0].value.Kind == record.List
-	if isList {
-		prefix = strings.TrimSpace(label + " [")
-	}
-	if slot < 0 || slices.ContainsFunc(o.others[:], func(text string) bool { return strings.HasPrefix(text, prefix) }) {
-		return
-	}
-	var names []string
-	for _, f := range x.fields[:min(len(x.fields), 12)] {
-		names = append(names, f.name)
-	}
-	text := prefix + strings.Join(names, ", ") + "}"
-	switch {
-	case isList:
-		text = fmt.Sprintf("%s%.200s; if it is Raft's, name its elements in a wire.decoder",
-			prefix, x.fields[0].value.Format()[1:])
-	case x.kind == wire.AppendReply && x.used[success] != "" && len(x.candidates(term)) == 0:
-		text += " has no term, and may only confirm a receipt; if it is the follower's answer, " +
-			fmt.Sprintf("add `wire: {fields: {success: %s}}`", x.used[success])
-	case x.kind != 0:
-		text += " has no term; " + advice(roleNames[term].key, x.candidates(term))
-	case hasTerm && x.mapper.kindOfName(label) == wire.Heartbeat:
-		text += " names no leader; if only leaders send it, " + advice(roleNames[leaderID].key, nil)
-	case hasTerm && label != "":
-		text += fmt.Sprintf("; if it is Raft's, add a line such as `wire: {fields: {%s: %q}}`", o.missingKind(), label)
-	}
-	o.others[slot] = text
-}
-
-// missingKind returns the key of the first essential kind of message that has not been seen.
-func (o *observed) missingKind() string {
-	for _, kind := range []wire.Kind{wire.Vote, wire.VoteReply, wire.Append} {
-		if !o.kinds[kind].seen {
-			return kindKeys[kind]
-		}
-	}
-	return kindKeys[wire.AppendReply]
 }
 
 // advice gives the line of wire.fields that supplies a role.
@@ -306,13 +258,5 @@ func (v *Vocabulary) describeKind(kind wire.Kind) []string {
 	return lines
 }
 
-// Unrecognized returns a line for each of the first messages that were not taken for Raft's.
-func (v *Vocabulary) Unrecognized() []string {
-	var lines []string
-	for _, text := range v.seen.others {
-		if text != "" {
-			lines = append(lines, "unrecognized message "+printable.Line(text))
-		}
-	}
-	return lines
-}
+// Carries reports whether Raft's messages have been sent to a method.
+func (v *Vocabulary) Carries(method string) bool { return v.seen.hasMethod(method) }

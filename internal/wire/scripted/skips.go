@@ -9,7 +9,7 @@ import (
 
 	"go.starlark.net/starlark"
 
-	"raftsim/raft/raftdef"
+	"raftsim/internal/wire"
 )
 
 // usualMessages is the number of messages at the start of a run that show which traffic a decoder usually skips.
@@ -18,7 +18,7 @@ const usualMessages = 16
 // skips notices when a user's decoder returns None for a new kind of unit. None stands for traffic which is not Raft's,
 // but it is also the result for a message that the decoder has no branch for.
 type skips struct {
-	notify   func(from, to raftdef.NodeID, clause string)
+	notify   func(wire.Skip)
 	messages int
 	usual    []skip
 }
@@ -31,7 +31,7 @@ type skip struct {
 }
 
 // OnSkip sets the function that is told of each None for a kind of unit that had none at the start of the run.
-func (r *Run) OnSkip(notify func(from, to raftdef.NodeID, clause string)) { r.skips.notify = notify }
+func (r *Run) OnSkip(notify func(wire.Skip)) { r.skips.notify = notify }
 
 // note takes the result of one call of decode, which has read a unit and found some messages in it.
 func (k *skips) note(d *Decoder, s *stream, unit []byte, result starlark.Value, messages int) {
@@ -45,8 +45,9 @@ func (k *skips) note(d *Decoder, s *stream, unit []byte, result starlark.Value, 
 	case k.messages < usualMessages:
 		k.usual = append(k.usual, kind)
 	case k.notify != nil:
-		k.notify(s.from, s.to, fmt.Sprintf("%s began to return None for traffic from %v to %v on port %d",
-			d.file, s.from, s.to, s.port))
+		k.notify(wire.Skip{From: s.from, To: s.to, Clause: fmt.Sprintf(
+			"%s began to return None for traffic from %v to %v on port %d; decode that message, or return [] if it is "+
+				"not Raft's", d.file, s.from, s.to, s.port)})
 	}
 }
 

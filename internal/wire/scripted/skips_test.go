@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/wire"
 	"raftsim/internal/wire/framing"
-	"raftsim/raft/raftdef"
 )
 
 func TestNoneIsReportedOnlyIfItIsNew(t *testing.T) {
@@ -22,7 +22,7 @@ def decode(s):
 		"m?" + start + "!": true,
 	} {
 		run, conn, reported := NewRun([]*Decoder{d}, nil), framing.NewConn(nil), false
-		run.OnSkip(func(_, _ raftdef.NodeID, _ string) { reported = true })
+		run.OnSkip(func(wire.Skip) { reported = true })
 		conn.Offer(run.Protocols(1, 2, 7000))
 		_, err := conn.Feed(framing.FromClient, []byte(data))
 		require.NoError(t, err)

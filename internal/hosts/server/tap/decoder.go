@@ -104,6 +104,7 @@ func New(c Config, hooks Hooks) *Decoder {
 	d.scripts.InterruptWhen(c.Interrupted)
 	if t, ok := hooks.Observer.(*wire.Tap); ok {
 		d.scripts.OnSkip(t.Skipped)
+		c.Mapping.OnUnclassified = t.Skipped
 	}
 	if p := c.Protocol; p != nil {
 		d.mapper, d.keyLog = p.Learned.NewMapper(c.Mapping), newKeyLog(p.TLS)

@@ -40,6 +40,14 @@ func (d *Decoder) Undecoded() error {
 	return err
 }
 
+// Unclassified returns a line for each kind of message so far that may be Raft's, but is not decoded.
+func (d *Decoder) Unclassified() []string {
+	if d == nil {
+		return nil
+	}
+	return d.mapper.Unclassified()
+}
+
 // Learned returns the protocol of a vocabulary, with what the decoder has found out about ports and TLS.
 func (d *Decoder) Learned(vocabulary *mapping.Vocabulary) *Protocol {
 	ports := slices.Sorted(maps.Keys(d.foreign))

@@ -28,7 +28,7 @@ import (
 
 // symptoms holds the parts of the messages that show a stall.
 type symptoms struct {
-	// retries is nil outside the start-up check. loop describes the retry loop that has stopped it.
+	// retries is nil outside the start-up check. loop describes the loop that has stopped the trial.
 	retries *retry.Decoded
 	loop    error
 	// received is set once a Raft message has reached a node.
@@ -92,6 +92,14 @@ func (d *Trial) noteSent(m *wire.Message) {
 	for len(s.uncommitted) > 0 && s.uncommitted[0].previous < m.Commit {
 		s.commits = append(s.commits, [2]time.Duration{s.uncommitted[0].at, d.world.Now()})
 		s.uncommitted = s.uncommitted[1:]
+	}
+}
+
+// noteReport ends the trial at a forwarding loop.
+func (d *Trial) noteReport(k *failure.Kind, f failure.Fields) {
+	if k == failure.ForwardingLoop {
+		d.symptoms.loop = errors.New(k.Message(f))
+		d.world.Stop()
 	}
 }
 

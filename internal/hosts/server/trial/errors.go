@@ -28,7 +28,7 @@ type Error struct {
 	RejectsValues bool
 	// Separation is set if the nodes have not formed one cluster.
 	Separation *server.Separation
-	// cause is set if the error blames the server.
+	// cause is set if the server has not been seen to work.
 	cause error
 }
 
@@ -82,13 +82,24 @@ func (d *Trial) giveUp(n *server.Node, problem error) error {
 	now := d.world.Now().Round(10 * time.Millisecond)
 	cause := n.Machine.Explain(fmt.Errorf("%s: after %v, %w", n.Spec.Name, now, problem))
 	obstacles, output := d.obstacles(), outputOf(n)
-	if step := d.consensus.missingStep(); step != "" && d.decoder.Trouble() == "" {
+	unclassified := d.decoder.Unclassified()
+	if unclassified != nil && d.undecoded() == nil { // a step that seems to be missing may be among them
+		obstacles = "\n" + strings.Join(unclassified, "\n") + obstacles
+	} else if step := d.consensus.missingStep(); step != "" && d.decoder.Trouble() == "" {
 		obstacles = "\n" + step + obstacles
 	} else if why := d.undecoded(); why != nil && d.decoder != nil && d.leavesUnanswered() {
 		obstacles = fmt.Sprintf("\nno Raft message was decoded (%v), so raftsim cannot tell a deadlock from a wrong "+
 			"address or request%s", why, obstacles)
 	}
-	return d.Broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.watchdog.locateLoop(), output))
+	cause = fmt.Errorf("%w%s%s%s", cause, obstacles, d.watchdog.locateLoop(), output)
+	// Without a client, only messages can show that the cluster works.
+	silence := errors.Is(problem, errNothingToCheck) || errors.Is(problem, errNoLeader)
+	if silence && (unclassified != nil || d.undecoded() != nil && (d.decoder == nil || d.decoder.Connected())) {
+		err := d.withLog(fmt.Errorf("cannot tell whether %s works: %w", d.file.Name.Text, cause))
+		err.cause = cause
+		return err
+	}
+	return d.Broken(cause)
 }
 
 // Fail returns an error with the obstacles of all hosts, and the last output of a node unless that is nil.
@@ -187,6 +198,9 @@ func (l *startupLog) String() string {
 // Unformed returns the error for nodes that run, but are not one cluster.
 func (u *Trial) Unformed() error {
 	text, suspect := u.cluster.Unformed()
+	if lines := u.decoder.Unclassified(); lines != nil {
+		text = "by the decoded messages, " + text + "\n" + strings.Join(lines, "\n")
+	}
 	err := u.withLog(fmt.Errorf("the nodes of %s have not formed one cluster after %v: %s%s%s", u.file.Name.Text,
 		u.world.Now().Round(time.Second), text, u.obstacles(), outputOf(suspect)))
 	err.cause = errors.New(text)

@@ -79,6 +79,10 @@ func (u *Trial) fixProtocol() error {
 		u.found.Notef("TLS between the nodes is decrypted")
 	}
 	decoded, checks := vocabulary.Describe(), describeChecks(dialect)
+	for _, line := range slices.Concat(vocabulary.Assumptions(), u.decoder.Unclassified()) {
+		decoded = slices.DeleteFunc(decoded, func(other string) bool { return other == line })
+		u.found.Notef("%s", line)
+	}
 	u.found.Summary = slices.Concat(decoded, u.found.Summary, checks)
 	details := slices.DeleteFunc(decoded[1:], func(line string) bool { // the first line names the protocol
 		return dialect.Fields[wire.AppendReply] == 0 && slices.Contains(vocabulary.Unrecognized(), line)

@@ -160,6 +160,11 @@ func (u *Trial) trialProblem(ports []uint16, unfinished []byte) error {
 	return err
 }
 
+var (
+	errNothingToCheck = errors.New("there is nothing to check: the file has no client, workload or log.leader")
+	errNoLeader       = errors.New("no decoded message shows that a leader has reached all other nodes")
+)
+
 // diagnose returns the reason why the check has not passed yet.
 func (u *Trial) diagnose(n *server.Node) error {
 	switch {
@@ -168,13 +173,12 @@ func (u *Trial) diagnose(n *server.Node) error {
 	case u.file.Log.Leader != nil && !u.cluster.Logged(raftdef.Leader):
 		return fmt.Errorf("no output matches log.leader (line %d)", u.file.Log.Leader.Line)
 	case !u.file.Client.Present() && u.file.Log.Leader == nil && u.undecoded() != nil && !u.desc.HasWorkload():
-		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w",
-			u.undecoded())
+		return fmt.Errorf("%w, and %w", errNothingToCheck, u.undecoded())
 	case !u.file.Client.Present() && u.undecoded() != nil && u.desc.HasWorkload() &&
 		u.world.Now() < u.file.Startup+workloadAloneAfter:
 		return u.undecoded() // messages may still begin
 	case !u.file.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
-		return errors.New("no leader has reached all other nodes")
+		return errNoLeader
 	}
 	return nil
 }

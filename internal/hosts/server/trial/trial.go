@@ -106,7 +106,7 @@ func New(ctx context.Context, desc *server.Description, assumed server.Profile, 
 	link := sim.Link{Latency: latency}
 	d.world = sim.New(sim.Config{
 		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
-		Hooks: sim.Hooks{Log: func(id raftdef.NodeID, line string) {
+		Hooks: sim.Hooks{Reported: d.noteReport, Log: func(id raftdef.NodeID, line string) {
 			d.log.add(d.world.Now(), line)
 			d.watchdog.noteLine(id, line)
 		}},

@@ -65,6 +65,8 @@ type Stack struct {
 	// serial numbers connections and ephemeral ports.
 	serial uint64
 	tap    Tap
+	// fullTap also observes local connections.
+	fullTap Tap
 }
 
 // New creates a stack. The seed must differ between boots, so that old packets do not match new connections.

@@ -63,6 +63,9 @@ func (p *Packet) Note() any { return p.note }
 // SetTap sets the observer of connections that are established from now on.
 func (n *Stack) SetTap(tap Tap) { n.tap = tap }
 
+// SetFullTap sets a second observer, which also sees the connections within the host.
+func (n *Stack) SetFullTap(tap Tap) { n.fullTap = tap }
+
 // Resets reports whether the packet is a reset with the given [Packet.Ends].
 func (p *Packet) Resets(ends [2]netip.AddrPort) bool { return p.has(flagRST) && p.Ends() == ends }
 
@@ -88,14 +91,19 @@ func (s *Socket) outgoing() Stream {
 
 func (s *Socket) startTap() {
 	if s.stack.tap != nil && !s.stack.IsLocal(s.remote.Addr()) {
-		s.tap = s.stack.tap
-		s.tap.Opened(s.outgoing())
+		s.taps = append(s.taps, s.stack.tap)
+	}
+	if s.stack.fullTap != nil {
+		s.taps = append(s.taps, s.stack.fullTap)
+	}
+	for _, tap := range s.taps {
+		tap.Opened(s.outgoing())
 	}
 }
 
 func (s *Socket) stopTap() {
-	if s.tap != nil {
-		s.tap.Closed(s.outgoing())
-		s.tap = nil
+	for _, tap := range s.taps {
+		tap.Closed(s.outgoing())
 	}
+	s.taps = nil
 }

@@ -1,0 +1,188 @@
+// Talker is Raft's leader election over HTTP and JSON, with a heartbeat of its own. It accepts writes without storing
+// them. Only a key beyond k3, which the start-up check does not use, triggers what -on-write says.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"io"
+	"log"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const heartbeat, election = 70 * time.Millisecond, 300 * time.Millisecond
+
+var (
+	beat    = flag.String("beat", "heartbeat", "the URL of the leader's heartbeat")
+	gossip  = flag.Bool("gossip", false, "every node sends /heartbeat")
+	h2c     = flag.Bool("h2c", false, "nodes use HTTP/2")
+	timeout = flag.Duration("timeout", 0, "the timeout of a forwarded write")
+	onWrite = flag.String("on-write", "", "halt, leak, or forward it: once, to-self, in-pair or in-ring")
+
+	me     = os.Getenv("ME")
+	peers  = strings.Split(os.Getenv("PEERS"), ",")
+	client http.Client
+
+	mu            sync.Mutex
+	term, votes   int
+	vote          string
+	leads, halted bool
+	deadline      time.Time
+	leaked        []net.Conn
+)
+
+type message struct {
+	Term        int
+	ServerID    string `json:",omitempty"`
+	Role        string `json:",omitempty"`
+	CandidateID string `json:",omitempty"`
+	VoteGranted *bool  `json:",omitempty"`
+}
+
+func post(peer, path string, body any, limit time.Duration) (reply message) {
+	data, err := json.Marshal(body)
+	if err != nil {
+		log.Fatal(err)
+	}
+	limited := client
+	limited.Timeout = limit
+	response, err := limited.Post("http://"+peer+"/"+path, "application/json", bytes.NewReader(data))
+	if err != nil {
+		return reply
+	}
+	defer response.Body.Close()
+	if json.NewDecoder(response.Body).Decode(&reply) != nil {
+		return message{}
+	}
+	return reply
+}
+
+func resetTimer() { deadline = time.Now().Add(election + rand.N(election)) }
+
+func adopt(later int) {
+	if later > term {
+		term, vote, leads = later, "", false
+		resetTimer()
+	}
+}
+
+func broadcast(path string, request message) {
+	for _, peer := range peers {
+		go func() {
+			reply := post(peer, path, request, election)
+			mu.Lock()
+			defer mu.Unlock()
+			if adopt(reply.Term); reply.VoteGranted != nil && *reply.VoteGranted && request.Term == term {
+				votes++
+				leads = 2*votes > len(peers)+1
+			}
+		}()
+	}
+}
+
+func tick() {
+	for ; ; time.Sleep(heartbeat) {
+		mu.Lock()
+		if *gossip {
+			broadcast("heartbeat", message{Term: term, ServerID: me, Role: "any"})
+		}
+		switch {
+		case halted:
+		case leads:
+			broadcast(*beat, message{Term: term, ServerID: me})
+		case time.Now().After(deadline):
+			term, vote, votes = term+1, me, 1
+			resetTimer()
+			broadcast("request_vote", message{Term: term, CandidateID: me})
+		}
+		mu.Unlock()
+	}
+}
+
+func serveRaft(w http.ResponseWriter, r *http.Request) {
+	var request message
+	if json.NewDecoder(r.Body).Decode(&request) != nil {
+		http.NotFound(w, r)
+		return
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	adopt(request.Term)
+	reply, ok := message{Term: term}, request.Term == term
+	switch r.URL.Path[1:] {
+	case "request_vote":
+		if ok = ok && (vote == "" || vote == request.CandidateID); ok {
+			vote = request.CandidateID
+		}
+		reply.VoteGranted = &ok
+	case "halt":
+		halted = true
+	default:
+		ok = ok && request.Role == ""
+	}
+	if ok {
+		resetTimer()
+	}
+	if err := json.NewEncoder(w).Encode(reply); err != nil {
+		log.Print(err)
+	}
+}
+
+// serveWrite handles /put/KEY from a client, and /put/KEY?forwarded from a node.
+func serveWrite(w http.ResponseWriter, r *http.Request) {
+	all := slices.Sorted(slices.Values(append([]string{me}, peers...)))
+	position, next := slices.Index(all, me), ""
+	switch key := r.PathValue("key"); {
+	case len(key) == 2 && key <= "k3":
+	case *onWrite == "halt":
+		for _, node := range all {
+			post(node, "halt", struct{}{}, election)
+		}
+	case *onWrite == "leak": // neither side answers or closes
+		if conn, err := net.Dial("tcp", peers[0]); err == nil {
+			mu.Lock()
+			leaked = append(leaked, conn)
+			mu.Unlock()
+			if _, err := io.WriteString(conn, "POST /put"); err != nil {
+				log.Print(err)
+			}
+		}
+	case *onWrite == "once" && r.URL.RawQuery != "":
+		time.Sleep(election)
+	case *onWrite == "once", *onWrite == "to-self":
+		next = me
+	case *onWrite == "in-pair":
+		next = all[max(1-position, 0)]
+	case *onWrite == "in-ring":
+		next = all[(position+1)%len(all)]
+	}
+	if next != "" {
+		post(next, r.URL.Path[1:]+"?forwarded", struct{}{}, *timeout)
+	}
+	if _, err := io.WriteString(w, "{}"); err != nil {
+		log.Print(err)
+	}
+}
+
+func main() {
+	flag.Parse()
+	served, used := new(http.Protocols), new(http.Protocols)
+	served.SetHTTP1(true)
+	served.SetUnencryptedHTTP2(true)
+	used.SetHTTP1(!*h2c)
+	used.SetUnencryptedHTTP2(*h2c)
+	client.Transport = &http.Transport{Protocols: used}
+	resetTimer()
+	go tick()
+	http.HandleFunc("/", serveRaft)
+	http.HandleFunc("/put/{key}", serveWrite)
+	log.Fatal((&http.Server{Addr: ":7000", Protocols: served}).ListenAndServe())
+}
