@@ -22,8 +22,8 @@ type object = map[string]any
 type Guess struct {
 	client  object
 	unknown []string
-	// response describes the response of a gRPC method.
-	response protoreflect.MessageDescriptor
+	// method is set for a guessed gRPC write.
+	method protoreflect.MethodDescriptor
 }
 
 // JSON returns the guess as the value of a server file's key client.
@@ -54,7 +54,7 @@ func (g *Guess) replace(text, by string) *Guess {
 
 // withText returns a guess whose JSON differs from that of g only within strings.
 func (g *Guess) withText(text string) *Guess {
-	other := &Guess{response: g.response, unknown: slices.Clone(g.unknown)}
+	other := &Guess{method: g.method, unknown: slices.Clone(g.unknown)}
 	if err := json.Unmarshal([]byte(text), &other.client); err != nil {
 		panic(err)
 	}
@@ -143,6 +143,14 @@ func BuiltinClient(name string) *Guess {
 
 // NewGuess returns a guess with the value of a server file's key client.
 func NewGuess(client map[string]any) *Guess { return &Guess{client: client} }
+
+// Method returns the path of the guess's gRPC write, or "".
+func (g *Guess) Method() string {
+	if g.method == nil {
+		return ""
+	}
+	return framing.Path(g.method)
+}
 
 // Protocol returns the guess's key in client, if it spells out its requests, and otherwise "".
 func (g *Guess) Protocol() string {
@@ -275,12 +283,26 @@ func hasWord[Name ~string](name Name, words string) int {
 func clientMethods(schema *framing.Schema, accept func(name string) bool) (methods []protoreflect.MethodDescriptor) {
 	for _, path := range schema.Methods() {
 		m, err := schema.Method(path)
-		if err == nil && !m.IsStreamingClient() && !m.IsStreamingServer() && m.Input().Fields().ByName("term") == nil &&
+		if err == nil && !m.IsStreamingClient() && !m.IsStreamingServer() && !isRaftMessage(m.Input(), 3) &&
 			accept(string(m.Name())) && !isToolService(m) {
 			methods = append(methods, m)
 		}
 	}
 	return methods
+}
+
+// isRaftMessage reports whether a request has a term, or wraps the message of etcd's raft or of raft-rs within some
+// levels.
+func isRaftMessage(request protoreflect.MessageDescriptor, depth int) bool {
+	fields := request.Fields()
+	for i := range fields.Len() {
+		inner := fields.Get(i).Message()
+		if inner != nil && (strings.HasSuffix(string(inner.FullName()), "raftpb.Message") ||
+			depth > 1 && inner.Fields().ByName("term") == nil && isRaftMessage(inner, depth-1)) {
+			return true
+		}
+	}
+	return fields.ByName("term") != nil
 }
 
 // compareWrites puts the likelier name of a write first. One without a verb, such as PlaceBid, comes last.
@@ -298,7 +320,7 @@ func guessGRPC(schema *framing.Schema) Family {
 		var route []*Guess
 		for _, command := range commands() {
 			write := object{"method": framing.Path(m)[1:], "request": fill(m.Input(), command, 3)}
-			g := &Guess{client: object{"grpc": object{"address": address, "write": write}}, response: m.Output()}
+			g := &Guess{client: object{"grpc": object{"address": address, "write": write}}, method: m}
 			if len(route) == 0 || route[0].JSON() != g.JSON() {
 				route = append(route, g)
 			}
@@ -407,11 +429,11 @@ func general(text string) string {
 // value than in a success.
 func (g *Guess) ExcludeOtherOutcomes(success *Response) {
 	var fields object
-	if g.response == nil || json.Unmarshal(success.Body, &fields) != nil {
+	if g.method == nil || json.Unmarshal(success.Body, &fields) != nil {
 		return
 	}
-	for i := range g.response.Fields().Len() {
-		f := g.response.Fields().Get(i)
+	for i := range g.method.Output().Fields().Len() {
+		f := g.method.Output().Fields().Get(i)
 		var others []string
 		for j := 0; f.Enum() != nil && !f.IsList() && j < f.Enum().Values().Len(); j++ {
 			if name := string(f.Enum().Values().Get(j).Name()); fields[f.TextName()] != name {

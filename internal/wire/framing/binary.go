@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -22,15 +23,15 @@ const gzipHeader = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\xff"
 
 // LoadBinary extracts the descriptors that generated protobuf code embeds in a program. They survive stripping. A
 // program without descriptors gives an empty schema.
-func LoadBinary(path string) (*Schema, error) {
-	program, err := os.ReadFile(path)
+func LoadBinary(file string) (*Schema, error) {
+	program, err := os.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("cannot search for protobuf descriptors: %w", err)
 	}
 	s := schemaIn(program)
 	for _, method := range s.Methods() {
 		for i := range s.methods[method] {
-			s.methods[method][i].source = path
+			s.methods[method][i].source = file
 		}
 	}
 	return s, nil
@@ -136,8 +137,11 @@ func (l *linker) link(name string) protoreflect.FileDescriptor {
 		return nil
 	}
 	delete(l.found, name)
-	for _, dependency := range source.GetDependency() {
-		l.link(dependency)
+	for i, dependency := range source.GetDependency() {
+		// A library may register its file without the directory by which applications import it.
+		if l.link(dependency) == nil && path.Base(dependency) != name && l.link(path.Base(dependency)) != nil {
+			source.Dependency[i] = path.Base(dependency)
+		}
 	}
 	file, err := protodesc.FileOptions{AllowUnresolvable: true}.New(source, &l.linked)
 	if err != nil || l.linked.RegisterFile(file) != nil {

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
-	"raftsim/internal/wire/record"
+	"raftsim/internal/wire/mapping"
 	"raftsim/raft/kv"
 	"raftsim/raft/raftdef"
 )
@@ -36,9 +36,9 @@ const (
 type WriteSearch struct {
 	trial  *trial.Trial
 	routes *serverclient.Routes
-	// protocol is that of Raft's messages, and raftPorts holds the addresses that receive them.
-	protocol  record.Protocol
-	raftPorts map[nodePort]bool
+	// vocabulary describes Raft's messages, and raftPorts holds the addresses that receive them.
+	vocabulary *mapping.Vocabulary
+	raftPorts  map[nodePort]bool
 	// tls is set if those messages are encrypted.
 	tls bool
 	// patience is the time within which the leader sends an entry that it has appended.
@@ -90,7 +90,7 @@ func NewWriteSearch(t *trial.Trial, routes *serverclient.Routes) (_ *WriteSearch
 	if err != nil {
 		return nil, ""
 	}
-	w := &WriteSearch{trial: t, routes: routes, protocol: vocabulary.Protocol(), raftPorts: map[nodePort]bool{}}
+	w := &WriteSearch{trial: t, routes: routes, vocabulary: vocabulary, raftPorts: map[nodePort]bool{}}
 	w.tls = t.Cluster().Decoder().Learned(vocabulary).TLS
 	t.Cluster().Decoder().OnMessage = w.observe
 	w.patience = 2*t.MeasureHeartbeat() + trial.StartupPoll
@@ -177,7 +177,8 @@ func correspondingPorts(peers []*server.Node, leader int, port uint16) []int {
 
 // searchPort sets the first guess that is a write at the leader's port, and reports whether there is one.
 func (w *WriteSearch) searchPort(e *Endpoint) bool {
-	families := serverclient.GuessWrites(w.trial.Cluster().Client().Schema(), w.routes, w.protocol, e.ofPeers)
+	schema := w.trial.Cluster().Client().Schema()
+	families := serverclient.GuessWrites(schema, w.routes, w.vocabulary.Protocol(), e.ofPeers)
 	return slices.ContainsFunc(families, func(family serverclient.Family) bool {
 		return tryGuesses(family, func(guess *serverclient.Guess) outcome { return w.try(e, guess) })
 	})
@@ -185,6 +186,12 @@ func (w *WriteSearch) searchPort(e *Endpoint) bool {
 
 // try repeats a guess at the leader, for as long as it appends entries.
 func (w *WriteSearch) try(e *Endpoint, guess *serverclient.Guess) outcome {
+	if w.vocabulary.Carries(guess.Method()) { // a handler for peers need not survive an invented request
+		return noRoute
+	}
+	if _, err := w.trial.Cluster().Client().With(guess.JSON()); err != nil { // it does not fit the file's other keys
+		return refused
+	}
 	var reply serverclient.Reply
 	for successes := range probeRepeats {
 		before, begun, configurations := w.trial.Entries(), w.trial.World().Now(), w.configurations

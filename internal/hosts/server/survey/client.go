@@ -2,10 +2,12 @@ package survey
 
 import (
 	"errors"
+	"fmt"
 
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/guess"
 	"raftsim/internal/hosts/server/trial"
+	"raftsim/internal/hosts/serverfile"
 )
 
 // completeClient follows a start-up check that has passed. It keeps the keys that the file gives, and learns the rest:
@@ -47,6 +49,10 @@ func (s *survey) addWrite(without server.Profile) (server.Profile, error) {
 	case err == nil:
 		found.Notef("%s", guess.DescribeWrite(write))
 		return found, nil
+	case s.desc.File().Client.Declares(serverfile.OpRead) > 0 && found.Bug.Symptom == "":
+		// Going on without a client would ignore the user's read, and test less than a file without it.
+		return found, fmt.Errorf("%w\ncorrect the read; or if this guess at a write is wrong, adapt it and add it to the "+
+			"server file:\n    client: %s", err, write.JSON())
 	}
 	without.Notef("a request that seemed to append entries is not used: %s", trial.Disproof(err))
 	return without, nil
