@@ -231,6 +231,18 @@ func TestANodeThatWasRemovedDisturbsNobody(t *testing.T) {
 	require.Equal(t, term, c.status(2).Term)
 }
 
+func TestLeaderRefusesTheReadOfARemovedNode(t *testing.T) {
+	c := newCluster(t, 3)
+	c.elect(1)
+	require.NoError(t, c.reconfigure(1, raft.Change{Remove: []raft.NodeID{3}}))
+	c.settle(1, 2)
+	c.take(filter{to: 3})
+	c.read(3, 7)
+	c.deliver(filter{from: 3})
+	c.deliver(filter{to: 3})
+	require.Equal(t, []raft.Read{{ID: 7, Index: 0}}, c.nodes[3].reads)
+}
+
 // An operator may put back an old disk, or start a node twice.
 func TestAnEarlierNodeOfAMembersNameDisturbsNobody(t *testing.T) {
 	c := newCluster(t, 3)
