@@ -81,6 +81,18 @@ func TestAFollowerAsksItsLeader(t *testing.T) {
 	require.Equal(t, []raft.Read{{ID: 9, Index: 2}}, c.nodes[2].reads)
 }
 
+func TestNodeThatDoesNotLeadRefusesAForwardedRead(t *testing.T) {
+	c := newCluster(t, 3)
+	c.elect(1)
+	c.settle(c.all()...)
+	c.crash(1)
+	c.restart(1)
+	c.read(2, 9)
+	c.deliver(filter{from: 2, to: 1})
+	c.deliver(filter{from: 1, to: 2})
+	require.Equal(t, []raft.Read{{ID: 9, Index: 0}}, c.nodes[2].reads)
+}
+
 func TestReadsAreRefused(t *testing.T) {
 	c := newCluster(t, 3)
 	require.ErrorIs(t, c.core(1).ReadIndex(0, 1), raft.ErrNotLeader, "nobody leads")
