@@ -69,6 +69,15 @@ func TestLeftoverInTmpIsWritable(t *testing.T) {
 	assert.Equal(t, "old\n", string(text))
 }
 
+func TestDirectoryOfAGeneratedFileIsOnTheDisk(t *testing.T) {
+	files := map[string][]byte{"/node/src/util/config": []byte("c\n")}
+	n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{Files: files})
+	n.run("/bin/sh", "-c", "echo s > src/util/state && sync src/util/state src/util")
+	n.losePower()
+	assert.Equal(t, "s\nc\n", n.run("/bin/cat", "src/util/state", "src/util/config"))
+	assert.Empty(t, n.ReadOnlyPaths())
+}
+
 func TestDataDirsAreStoredAndExported(t *testing.T) {
 	n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{
 		Mounts: map[string]string{"/app": t.TempDir()}, DataDirs: []string{"/app/data", "/var/lib/raft/data"},

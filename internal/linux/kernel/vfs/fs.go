@@ -327,7 +327,8 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 	return at, nil
 }
 
-// Attach places an inode at an absolute path, creating directories as needed. A nil inode hides the path.
+// Attach places an inode at an absolute path, creating directories as needed. Those are read-only, unless they are on
+// the disk. A nil inode hides the path.
 func (f *FS) Attach(name string, n *Inode) {
 	if name = path.Clean(name); name == "/" {
 		f.Root, n.Links = n, 1
@@ -336,6 +337,9 @@ func (f *FS) Attach(name string, n *Inode) {
 	at, err := f.Resolve(f.Root, path.Dir(name)+"/", true)
 	dir := at.Inode
 	if err != nil || dir == nil {
+		dir = f.storedDir(path.Dir(name))
+	}
+	if dir == nil {
 		dir = f.NewInode(ReadOnly, TypeDir|0o755)
 		f.Attach(path.Dir(name), dir)
 	}

@@ -184,6 +184,24 @@ func (f *FS) MakeDirs(name string) (*Inode, error) {
 	return f.Create(at, TypeDir|0o755, "")
 }
 
+// storedDir is like [FS.MakeDirs], for a directory on the disk, which belongs to the owner of its parent. It returns
+// nil for any other path.
+func (f *FS) storedDir(name string) *Inode {
+	if at, err := f.Resolve(f.Root, name, true); err == nil && at.Inode != nil {
+		if at.Inode.Stored() && at.Inode.Is(TypeDir) {
+			return at.Inode
+		}
+		return nil
+	}
+	parent := f.storedDir(path.Dir(name))
+	if parent == nil {
+		return nil
+	}
+	dir := rootfs.NewDir()
+	dir.UID, dir.GID = parent.UID, parent.GID
+	return parent.adopt(path.Base(name), dir)
+}
+
 // resolveBelowDirs resolves an absolute path after creating its parents.
 func (f *FS) resolveBelowDirs(name string) (Location, error) {
 	name = path.Join("/", name)
