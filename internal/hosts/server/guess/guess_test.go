@@ -69,7 +69,8 @@ func TestGuessedClients(t *testing.T) {
 			"rpc, terse, no-flag", "", capability.Writes | capability.Reads, "cannot be told from a missing key",
 		},
 		"local reads": {
-			"line, local-get", "", capability.Writes | capability.Reads | capability.Deletes, "reads may be stale",
+			"line, local-get", "", capability.Writes | capability.Reads | capability.Deletes,
+			"reads may be stale; assuming client: {\"reads\": \"stale\"}\nif the leader's reads are fresh, add `client: ",
 		},
 		"wrong effects": {
 			"http, delete-clears-all, append-adds-comma", notesClient, readWrite | capability.Increments,

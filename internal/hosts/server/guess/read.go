@@ -184,6 +184,7 @@ func (o *operationTrial) learnRead(found *server.Profile, guessed bool) error {
 		found.Notef("%v, which cannot be told from a missing key, so it counts as one", alike[0])
 	case s.local && open && guessed:
 		found.Assume(staleReads, "a follower answers a read without its peers, so reads may be stale")
+		found.Notef("if the leader's reads are fresh, add `client: {reads: leader}` to check them")
 	}
 	return nil
 }
