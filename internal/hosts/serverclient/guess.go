@@ -253,6 +253,8 @@ func guessHTTP() Family {
 const (
 	writeVerbs = "put set write submit propose command execute operation client request broadcast append add insert " +
 		"store create update apply send"
+	// storeVerbs name the member of a oneof or of an enum that writes.
+	storeVerbs = "put set write insert"
 	otherWords = "get read delete remove " + clusterWords
 	// clusterWords rule out every operation of a client.
 	clusterWords = "vote entries heartbeat snapshot timeout join leave member peer node server leader config " +
@@ -367,7 +369,7 @@ func chosen(f protoreflect.FieldDescriptor) bool {
 		return true
 	}
 	for i := range oneof.Fields().Len() {
-		if member := oneof.Fields().Get(i); hasWord(member.Name(), "put set write") >= 0 {
+		if member := oneof.Fields().Get(i); hasWord(member.Name(), storeVerbs) >= 0 {
 			return member == f
 		}
 	}
@@ -387,7 +389,7 @@ func fieldValue(f protoreflect.FieldDescriptor, command string, depth int) any {
 		}
 	case protoreflect.EnumKind:
 		for i := range f.Enum().Values().Len() {
-			if name := f.Enum().Values().Get(i).Name(); hasWord(name, "put set write") >= 0 {
+			if name := f.Enum().Values().Get(i).Name(); hasWord(name, storeVerbs) >= 0 {
 				return string(name)
 			}
 		}
