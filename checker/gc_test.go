@@ -1,0 +1,5 @@
+package checker
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package invariants
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package spec
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

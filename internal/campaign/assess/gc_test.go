@@ -1,0 +1,5 @@
+package assess
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package wiretrial
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package retest
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

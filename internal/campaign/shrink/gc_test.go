@@ -1,0 +1,5 @@
+package shrink_test
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

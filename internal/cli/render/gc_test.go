@@ -1,0 +1,5 @@
+package render
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package sweep
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

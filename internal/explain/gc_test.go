@@ -1,0 +1,5 @@
+package explain_test
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

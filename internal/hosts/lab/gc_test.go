@@ -1,0 +1,5 @@
+package lab
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package maelstrom_test
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

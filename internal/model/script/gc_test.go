@@ -1,0 +1,5 @@
+package script_test
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

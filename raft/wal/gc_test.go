@@ -1,0 +1,5 @@
+package wal
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }

@@ -1,0 +1,5 @@
+package main
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }
