@@ -135,13 +135,13 @@ func Checks() Table {
 // Codes lists the failure codes of every check that has any.
 func Codes() Table {
 	t := Table{Name: "codes", Header: []string{"check", "codes"}, Title: "Failure codes, by check."}
+	codes := map[string][]string{}
+	for _, k := range failure.Kinds() {
+		codes[k.Check] = append(codes[k.Check], k.Code)
+	}
 	for _, name := range checkNames() {
-		var codes []string
-		for _, k := range kindsOf(name) {
-			codes = append(codes, k.Code)
-		}
-		if codes != nil {
-			t.Rows = append(t.Rows, []string{name, strings.Join(codes, ", ")})
+		if codes[name] != nil {
+			t.Rows = append(t.Rows, []string{name, strings.Join(codes[name], ", ")})
 		}
 	}
 	return t
