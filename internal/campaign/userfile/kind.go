@@ -12,6 +12,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"sync"
 
 	"raftsim/internal/explain"
 	"raftsim/internal/util/compressed"
@@ -74,18 +75,24 @@ func readHead(path string, size int64) ([]byte, error) {
 // pageTitles matches the titles of a run's report, a sweep's report and the picture of a history, in every release.
 const pageTitles = `[^<]*(, seed \d+\)|: raftsim sweep)</title>|Linearizability violation|Inconclusive lin|Porcupine`
 
-var signatures = []struct {
+type signature struct {
 	kind  Kind
 	start *regexp.Regexp
-}{
-	{JUnit, regexp.MustCompile(`^(<\?xml[^>]*>\s*)?<testsuite`)},
-	{HTML, regexp.MustCompile(`^(?is)<(!doctype )?html.{0,1000}<title>(` + pageTitles + `)`)},
-	{Plot, regexp.MustCompile(`^<svg [^>]* role="img" aria-label="[^"]*" font-family="system-ui, sans-serif"`)},
-	{OtherMarkup, regexp.MustCompile(`^(?s)<[?!A-Za-z].*(</|/>)`)}, // without an end tag, it may be a truncated output
-	{Coverage, regexp.MustCompile(`^(TN|SF):`)},
-	{Core, regexp.MustCompile(`^(?s)\x7fELF.{12}\x04\x00`)},
-	{SystemCalls, regexp.MustCompile(`^\d[\d.hm]*[nµ]?s \S* `)},
 }
+
+// signatures are compiled on first use. The bounded repetition takes milliseconds, which every child process would pay.
+var signatures = sync.OnceValue(func() []signature {
+	return []signature{
+		{JUnit, regexp.MustCompile(`^(<\?xml[^>]*>\s*)?<testsuite`)},
+		{HTML, regexp.MustCompile(`^(?is)<(!doctype )?html.{0,1000}<title>(` + pageTitles + `)`)},
+		{Plot, regexp.MustCompile(`^<svg [^>]* role="img" aria-label="[^"]*" font-family="system-ui, sans-serif"`)},
+		// Without an end tag, it may be a truncated output.
+		{OtherMarkup, regexp.MustCompile(`^(?s)<[?!A-Za-z].*(</|/>)`)},
+		{Coverage, regexp.MustCompile(`^(TN|SF):`)},
+		{Core, regexp.MustCompile(`^(?s)\x7fELF.{12}\x04\x00`)},
+		{SystemCalls, regexp.MustCompile(`^\d[\d.hm]*[nµ]?s \S* `)},
+	}
+})
 
 func recognize(head []byte) Kind {
 	if compressed.Is(head) {
@@ -95,7 +102,7 @@ func recognize(head []byte) Kind {
 		return Trace
 	}
 	text := bytes.TrimSpace(bytes.TrimPrefix(yamlfile.UTF8(head), []byte("\ufeff")))
-	for _, s := range signatures {
+	for _, s := range signatures() {
 		if s.start.Match(text) {
 			return s.kind
 		}
