@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 
 	"raftsim/internal/campaign/live"
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/internal/util/testcache"
@@ -39,31 +39,12 @@ func build(t *testing.T, flags ...string) string {
 	return path
 }
 
-// raftd is the program of a node, built once.
-var raftd = sync.OnceValues(func() (string, error) {
-	if err := testcache.DependOnModule(); err != nil {
-		return "", err
-	}
-	dir, err := os.MkdirTemp("", "raftsim-live-test-")
-	if err != nil {
-		return "", err
-	}
-	folder = dir
-	path := filepath.Join(dir, "raftd")
-	out, err := exec.Command("go", "build", "-o", path, "raftsim/cmd/raftd").CombinedOutput()
-	if err != nil {
-		return "", &exec.ExitError{Stderr: out}
-	}
-	return path, nil
-})
-
-// folder is where it lies, once it was built.
-var folder string
-
-func TestMain(m *testing.M) {
-	code := m.Run()
-	os.RemoveAll(folder)
-	os.Exit(code)
+// raftd returns the program of a node.
+func raftd(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "raftd")
+	nativetest.Build(t, path, "raftsim/cmd/raftd")
+	return path
 }
 
 // load reads a shipped scenario.
@@ -88,9 +69,7 @@ func play(t *testing.T, f scenarios.File, o live.Options) live.Result {
 	t.Helper()
 	require.NoError(t, live.Check(f, *seed))
 	if o.Raftd == "" && !o.Compose {
-		path, err := raftd()
-		require.NoError(t, err)
-		o.Raftd = path
+		o.Raftd = raftd(t)
 	}
 	var r live.Result
 	for _, o.Slow = range []int{1, 4} {
@@ -192,8 +171,7 @@ func TestFaultOfTheCoreIsFound(t *testing.T) {
 // A node that ends by itself is a finding, with what it said last.
 func TestNodeThatEndsIsFound(t *testing.T) {
 	dir := t.TempDir()
-	path, err := raftd()
-	require.NoError(t, err)
+	path := raftd(t)
 	// n2 is killed a second after it has booted. The last argument is its data directory, and its log is beside that.
 	script := `#!/bin/sh
 case "$*" in
@@ -217,8 +195,7 @@ exec ` + path + ` "$@"
 
 // A run ends when it is told to, and nothing is left of it.
 func TestInterrupted(t *testing.T) {
-	path, err := raftd()
-	require.NoError(t, err)
+	path := raftd(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
 	// Nothing is expected of it by a time that a busy machine may miss.

@@ -33,11 +33,7 @@ func TestMain(m *testing.M) {
 	if err := os.Setenv(recall.Variable, "off"); err != nil { // for the commands that the tests start
 		panic(err)
 	}
-	code := m.Run()
-	if built != "" {
-		os.RemoveAll(built)
-	}
-	os.Exit(code)
+	os.Exit(m.Run())
 }
 
 // process returns raftsim as a process to be started.

@@ -6,36 +6,23 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
-	"raftsim/internal/util/testcache"
+	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/util/tier"
 )
 
-// raftd is the program of a node, built once.
-var raftd = sync.OnceValue(func() string {
-	if err := testcache.DependOnModule(); err != nil {
-		panic(err)
-	}
-	dir, err := os.MkdirTemp("", "raftsim-command-test-")
-	if err != nil {
-		panic(err)
-	}
-	path := filepath.Join(dir, "raftd")
-	if out, err := exec.Command("go", "build", "-o", path, "raftsim/cmd/raftd").CombinedOutput(); err != nil {
-		panic(string(out))
-	}
-	built = dir
+// raftd returns the program of a node.
+func raftd(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "raftd")
+	nativetest.Build(t, path, "raftsim/cmd/raftd")
 	return path
-})
-
-// built is the folder it lies in, "" if no test wanted it.
-var built string
+}
 
 // gentle is a scenario that passes on a busy machine as well.
 const gentle = `
@@ -51,7 +38,7 @@ expect:
 
 // A run with real nodes prints what any run prints, but for a fingerprint, and keeps what its nodes logged when it is to.
 func TestLive(t *testing.T) {
-	raftd := raftd()
+	raftd := raftd(t)
 	inFolder(t, map[string]string{"gentle.yaml": gentle})
 	got := raftsim(t, "live", "gentle.yaml", "--raftd", raftd, "--slow", "4", "--json", "--keep", "kept")
 	require.Equal(t, 0, got.code, got.err)
@@ -75,7 +62,7 @@ func TestLive(t *testing.T) {
 // A run that does not pass says where its logs are; one that does leaves nothing.
 func TestLiveFails(t *testing.T) {
 	tier.Require(t, tier.CI)
-	raftd := raftd()
+	raftd := raftd(t)
 	inFolder(t, map[string]string{"bad.yaml": gentle + "  - commits: \"== 0\"\n", "gentle.yaml": gentle})
 	t.Setenv("TMPDIR", t.TempDir())
 	got := raftsim(t, "live", "gentle.yaml", "--raftd", raftd, "--slow", "4")
@@ -97,7 +84,7 @@ func TestLiveFails(t *testing.T) {
 
 // Ctrl-C ends a run with real nodes, which end with it.
 func TestSignalEndsLive(t *testing.T) {
-	raftd := raftd()
+	raftd := raftd(t)
 	inFolder(t, map[string]string{"long.yaml": "name: long\nduration: 1h\n"})
 	cmd := process(t, "live", "long.yaml", "--raftd", raftd, "--keep", "kept")
 	var err bytes.Buffer

@@ -87,7 +87,7 @@ func TestSourceLinesOfRaftd(t *testing.T) {
 	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	bin := t.TempDir()
-	nativetest.Go(t, "build", "-o", bin, "raftsim/cmd/raftd")
+	nativetest.Build(t, filepath.Join(bin, "raftd"), "raftsim/cmd/raftd")
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	inFolder(t, map[string]string{"s.yaml": writes})
 	requireObservingChangesNothing(t, "Core.Step", "s.yaml", "--seed=1", "--server=raftd")

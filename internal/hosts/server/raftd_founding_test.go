@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 
 	"raftsim/internal/campaign/scenariotest"
@@ -24,7 +25,7 @@ func TestRaftdSurvivesDiskFaults(t *testing.T) {
 	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	bin := t.TempDir()
-	nativetest.Go(t, "build", "-o", bin, "raftsim/cmd/raftd")
+	nativetest.Build(t, filepath.Join(bin, "raftd"), "raftsim/cmd/raftd")
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	o := open(t, "raftd")
 	const identical = "  - {by: end, replicas: identical}\n"

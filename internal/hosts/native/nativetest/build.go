@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -39,7 +40,7 @@ func link(tb testing.TB, pkg string) []byte {
 	defer built.Unlock()
 	if built.programs[key] == nil {
 		file := filepath.Join(tb.TempDir(), "program")
-		Go(tb, "build", "-o", file, pkg)
+		linkCached(tb, ".", file, pkg)
 		built.programs[key], err = os.ReadFile(file)
 		require.NoError(tb, err)
 	}
@@ -62,5 +63,13 @@ func BuildVariant(tb testing.TB, file, base, changes string) {
 	require.NoError(tb, err)
 	overlay := filepath.Join(tb.TempDir(), "overlay.json")
 	require.NoError(tb, os.WriteFile(overlay, text, 0o600))
-	Go(tb, "-C", base, "build", "-overlay", overlay, "-buildvcs=false", "-o", file, ".")
+	linkCached(tb, base, file, "-overlay", overlay, ".")
+}
+
+// linkCached builds a program in a directory, and copies it to a file with an absolute path. Unlike go build, go run
+// keeps executables in the build cache, so all test binaries share one link. The program keeps its symbols, but has no
+// DWARF, which raftsim does not read from Go programs.
+func linkCached(tb testing.TB, dir, file string, args ...string) {
+	tb.Helper()
+	Go(tb, slices.Concat([]string{"-C", dir, "run", "-exec=cp", "-ldflags=-s=false -w"}, args, []string{file})...)
 }
