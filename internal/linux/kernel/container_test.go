@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,14 +21,20 @@ import (
 	"raftsim/internal/linux/rootfs"
 )
 
+// shellTools caches the programs of [shellImage], since ldd runs for each of them.
+var shellTools []imagetest.Entry
+
 // shellImage returns an image with a shell, a few tools and some data.
 func shellImage(t *testing.T, extra ...imagetest.Entry) *rootfs.File {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("starts many programs")
 	}
-	entries := imagetest.Programs(t, "sh", "cat", "ls", "mkdir", "mv", "rm", "sync", "id", "chown", "chmod", "stat", "env")
-	entries = append(entries,
+	if shellTools == nil {
+		shellTools = imagetest.Programs(t,
+			"sh", "cat", "ls", "mkdir", "mv", "rm", "sync", "id", "chown", "chmod", "stat", "env")
+	}
+	entries := append(slices.Clone(shellTools),
 		imagetest.File("etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:70:71::/home/app:/bin/sh\n"),
 		imagetest.File("etc/group", "root:x:0:\napp:x:71:\nstaff:x:50:other,app\n"),
 		imagetest.File("app/config", "original\n"), imagetest.File("app/old", "old\n"),
