@@ -2,6 +2,7 @@ package subprocess
 
 import (
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -55,10 +56,12 @@ var faults = map[string]func(){
 	"exits":    func() { os.Exit(7) },
 }
 
+// recurse has large frames, because the runtime walks all of them to grow the stack and to print it.
 func recurse() {
+	var frame [1 << 10]byte
 	//lint:ignore SA5007 the stack is to overflow
 	recurse()
-	_ = make([]int, 1)
+	runtime.KeepAlive(&frame)
 }
 
 // under is the small Raft with a fault on n2, for odd seeds only.
