@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"golang.org/x/net/http2"
 
@@ -110,12 +111,14 @@ func (c *connection) request(data []byte) {
 func (t callTap) answer(c *connection, stream uint32) {
 	t.host.cluster.forwarding.answered(c.from, t.host.node.id, c.waiting[stream])
 	delete(c.waiting, stream)
+	// Within a host, the answer may be reported before the read that it follows.
+	c.unread = slices.DeleteFunc(c.unread, func(call unreadCall) bool { return call.stream == stream })
 }
 
 func (callTap) Delivered(kernel.Stream, int64) {}
 
 // Read counts the calls that have reached their receiver. Within a node, only those of a process to itself count,
-// because the others are a client's.
+// because the others are a client's. raftsim's own client may pass for that process, but its requests are explained.
 func (t callTap) Read(in kernel.Stream, end int64) {
 	c, n := t.connection(in), t.host.node
 	for ; c != nil && in.Dialed && len(c.unread) > 0 && c.unread[0].offset < end; c.unread = c.unread[1:] {

@@ -17,11 +17,13 @@ import (
 // far more calls were read and left unanswered than clients and heartbeats can have caused. A busy cluster answers its
 // calls, and a stuck one gets only as many as it has reasons.
 const (
-	// callsPerReason is the number of calls on one link that a client request or a heartbeat interval accounts for.
-	callsPerReason = 4
-	// loopCalls is the excess that proves a loop. A node's calls to itself take almost no time, so they need more.
-	loopCalls, selfLoopCalls = 128, 512
-	// loopPeriod is the time after which the counts begin again, in election timeouts.
+	// callsPerRequest is the number of calls on one link that a client request accounts for. A heartbeat interval
+	// accounts for one.
+	callsPerRequest = 4
+	// loopCalls is the excess that proves a loop, if it builds up again an election timeout later. Once may be a set of
+	// streams or long polls. A node's calls to itself take too little time for that wait, so they need a larger excess.
+	loopCalls, selfLoopCalls = 64, 512
+	// loopPeriod is the time after which the counts begin again unless one has an excess, in election timeouts.
 	loopPeriod = 8
 )
 
@@ -31,6 +33,8 @@ type forwarding struct {
 	// period numbers the periods from 1, and since is the start of the current one.
 	period int
 	since  time.Duration
+	// suspected is set if the previous period has ended with a cycle.
+	suspected bool
 	// requests holds the clients' total at the start of the previous period and of this one, because a request may
 	// cause its calls a little later.
 	requests [2]int64
@@ -42,21 +46,40 @@ type forwarding struct {
 func (f *forwarding) called(from raftdef.NodeID, to *node, port uint16) int {
 	world, timeouts := to.env.World(), to.options.Timeouts
 	requests := to.cluster.requests + to.machine.ServiceRequests()
-	if f.period == 0 || world.Now()-f.since >= loopPeriod*timeouts.ElectionMax {
-		f.restart(world.Now(), requests)
+	explained := func() int64 {
+		caused := callsPerRequest * uint64(requests-f.requests[0])
+		return int64(retry.Stimuli(world.Now()-f.since, timeouts.Heartbeat, caused))
 	}
-	reasons := int64(retry.Stimuli(world.Now()-f.since, timeouts.Heartbeat, uint64(requests-f.requests[0])))
-	if cycle := f.add(from, to.id, reasons); cycle != nil {
-		world.Report(failure.ForwardingLoop, f.describe(cycle, port))
-		f.restart(world.Now(), requests)
+	switch {
+	case world.Now() < f.since:
 		return 0
+	case f.period == 0, world.Now()-f.since >= loopPeriod*timeouts.ElectionMax && f.most() <= explained():
+		f.restart(world.Now(), requests, false)
 	}
-	return f.period
+	switch cycle := f.add(from, to.id, explained()); {
+	case cycle == nil:
+		return f.period
+	case len(cycle) > 1 && !f.suspected:
+		f.restart(world.Now()+timeouts.ElectionMax, requests, true)
+	default:
+		world.Report(failure.ForwardingLoop, f.describe(cycle, port))
+		f.restart(world.Now(), requests, false)
+	}
+	return 0
 }
 
-func (f *forwarding) restart(now time.Duration, requests int64) {
-	f.period, f.since, f.requests = f.period+1, now, [2]int64{f.requests[1], requests}
-	f.unanswered = map[fault.Link]int64{}
+func (f *forwarding) restart(at time.Duration, requests int64, suspected bool) {
+	f.period, f.since, f.requests = f.period+1, at, [2]int64{f.requests[1], requests}
+	f.unanswered, f.suspected = map[fault.Link]int64{}, suspected
+}
+
+// most returns the highest count of any link.
+func (f *forwarding) most() (most int64) {
+	// determinism: the maximum does not depend on the order
+	for _, count := range f.unanswered {
+		most = max(most, count)
+	}
+	return most
 }
 
 // answered takes back a call that was counted in a period.
@@ -67,9 +90,9 @@ func (f *forwarding) answered(from, to raftdef.NodeID, period int) {
 }
 
 // add counts a call, and returns the nodes of a loop through its link, in the order of their calls, or nil.
-func (f *forwarding) add(from, to raftdef.NodeID, reasons int64) []raftdef.NodeID {
+func (f *forwarding) add(from, to raftdef.NodeID, explained int64) []raftdef.NodeID {
 	f.unanswered[fault.Link{From: from, To: to}]++
-	limit := callsPerReason*reasons + loopCalls
+	limit := explained + loopCalls
 	if from == to {
 		limit += selfLoopCalls - loopCalls
 	}

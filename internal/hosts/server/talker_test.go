@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -92,6 +93,16 @@ func TestUnclassifiedMessagesInOtherSituations(t *testing.T) {
 			require.Equal(t, "progress/no-campaign", r.ID, r.Line())
 		})
 	})
+	t.Run("an unknown method excuses no failure that other evidence shows", func(t *testing.T) {
+		o := open(t, file(talkerFile+talkerClient), "-beat=ping")
+		for want, scenario := range map[string]string{
+			"timing/latency": "duration: 2s\nclients: {count: 1}\nexpect: [{during: 0s..1s, latency: '< 1ms'}]",
+			"leader-elected/never-elected": "duration: 5s\ntimeline: [{at: 2s, pause: all}]\n" +
+				"expect: [{by: 4s, leader: elected}]",
+		} {
+			eachSeed(t, scenario, o, func(r scenarios.Result) { require.Equal(t, want, r.ID, r.Line()) })
+		}
+	})
 	t.Run("a heartbeat that leaders share with followers leaves the clients' results", func(t *testing.T) {
 		o, line := open(t, file(talkerFile+talkerClient), "-gossip"), ""
 		eachSeed(t, idleCluster, o, func(r scenarios.Result) {
@@ -105,29 +116,33 @@ func TestUnclassifiedMessagesInOtherSituations(t *testing.T) {
 func TestForwardingLoops(t *testing.T) {
 	t.Parallel()
 	file := build(t, "talker")
-	const burst = "duration: 3s\nclients: {count: 700, keys: 50, rate: 0/s}\ntimeline: [{at: 2s, burst: 700}]"
 	for _, c := range []struct {
-		flags, scenario string
-		// nodes is the length of the loop, or 0.
-		nodes int
-		tier  tier.Tier
+		flags string
+		// burst is the number of writes, and nodes the length of the loop, or 0.
+		burst, nodes int
+		tier         tier.Tier
 	}{
-		{flags: "-on-write=to-self -h2c", nodes: 1},
-		{flags: "-on-write=to-self", nodes: 1, tier: tier.CI},
-		{flags: "-on-write=in-pair", nodes: 2, tier: tier.CI},
-		{flags: "-on-write=in-pair -timeout=100ms", nodes: 2, tier: tier.CI},
-		{flags: "-on-write=in-ring -h2c", nodes: 3, tier: tier.CI},
-		{flags: "-on-write=once", scenario: burst, tier: tier.CI},
-		{flags: "-on-write=leak", scenario: "duration: 15s\nclients: {count: 4, keys: 50, rate: 20/s}", tier: tier.CI},
+		{flags: "-on-write=to-self -h2c", burst: 3, nodes: 1},
+		{flags: "-on-write=to-self", burst: 3, nodes: 1, tier: tier.CI},
+		{flags: "-on-write=in-pair", burst: 1, nodes: 2, tier: tier.CI},
+		{flags: "-on-write=in-pair -timeout=100ms", burst: 3, nodes: 2, tier: tier.CI},
+		{flags: "-on-write=in-ring -h2c", burst: 3, nodes: 3, tier: tier.CI},
+		{flags: "-on-write=once", burst: 700, tier: tier.CI},
+		{flags: "-on-write=chat", burst: 9, tier: tier.CI},
+		{flags: "-on-write=chat -redial", burst: 1, tier: tier.CI},
+		{flags: "-on-write=poll -h2c", burst: 1, tier: tier.CI},
+		{flags: "-on-write=leak", burst: 700, tier: tier.CI},
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			tier.Require(t, c.tier)
 			o := open(t, file(talkerFile+talkerClient), strings.Fields(c.flags)...)
+			scenario := fmt.Sprintf("duration: 30s\nclients: {count: %d, keys: 1000000, rate: 0/s}\n"+
+				"timeline: [{at: 2s, burst: %[1]d}]", c.burst)
 			if c.nodes == 0 {
-				requireAllPass(t, c.scenario, o)
+				requireAllPass(t, strings.Replace(scenario, "30s", "4s", 1), o)
 				return
 			}
-			eachSeed(t, manyKeys, o, func(r scenarios.Result) {
+			eachSeed(t, scenario, o, func(r scenarios.Result) {
 				require.Equal(t, "progress/forwarding-loop", r.ID, r.Line())
 				require.Len(t, r.Nodes, c.nodes, r.Line())
 				if c.nodes == 2 {

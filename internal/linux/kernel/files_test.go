@@ -72,7 +72,7 @@ func TestLeftoverInTmpIsWritable(t *testing.T) {
 func TestDirectoryOfAGeneratedFileIsOnTheDisk(t *testing.T) {
 	files := map[string][]byte{"/node/src/util/config": []byte("c\n")}
 	n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{Files: files})
-	n.run("/bin/sh", "-c", "echo s > src/util/state && sync src/util/state src/util")
+	n.run("/bin/sh", "-c", "test -O src/util && echo s > src/util/state && sync src/util/state src/util")
 	n.losePower()
 	assert.Equal(t, "s\nc\n", n.run("/bin/cat", "src/util/state", "src/util/config"))
 	assert.Empty(t, n.ReadOnlyPaths())

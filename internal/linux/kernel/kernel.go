@@ -136,7 +136,7 @@ type Config struct {
 	// Tap, if set, observes the host's connections, including those of [Host.Dial]. It does not affect the run. When a
 	// thread reads and writes between two stops, the reads are reported first.
 	Tap Tap
-	// FullTap is like Tap, and also observes the connections within the host.
+	// FullTap is like Tap, and also observes the connections within the host. Their reads may be reported late.
 	FullTap Tap
 	// TLSSecret, if set, receives the TLS session secrets of Go programs. It does not affect the run, and must not call
 	// into the host.

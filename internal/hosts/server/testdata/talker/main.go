@@ -24,8 +24,9 @@ var (
 	beat    = flag.String("beat", "heartbeat", "the URL of the leader's heartbeat")
 	gossip  = flag.Bool("gossip", false, "every node sends /heartbeat")
 	h2c     = flag.Bool("h2c", false, "nodes use HTTP/2")
+	redial  = flag.Bool("redial", false, "each call has a connection of its own")
 	timeout = flag.Duration("timeout", 0, "the timeout of a forwarded write")
-	onWrite = flag.String("on-write", "", "halt, leak, or forward it: once, to-self, in-pair or in-ring")
+	onWrite = flag.String("on-write", "", "halt, leak, chat, poll, or forward it: once, to-self, in-pair or in-ring")
 
 	me     = os.Getenv("ME")
 	peers  = strings.Split(os.Getenv("PEERS"), ",")
@@ -155,11 +156,27 @@ func serveWrite(w http.ResponseWriter, r *http.Request) {
 				log.Print(err)
 			}
 		}
+	case *onWrite == "chat":
+		for range 1000 {
+			post(me, "put/k1", struct{}{}, 0)
+		}
 	case *onWrite == "once" && r.URL.RawQuery != "":
 		time.Sleep(election)
-	case *onWrite == "once", *onWrite == "to-self":
+	case *onWrite == "poll" && r.URL.RawQuery == "wait":
+		<-r.Context().Done()
+	case *onWrite == "poll": // a node and its successor open long polls to each other
+		other := all[(position+1)%len(all)]
+		if r.URL.RawQuery == "" {
+			next = other
+		} else {
+			other = all[(position+len(all)-1)%len(all)]
+		}
+		for range 300 {
+			go post(other, r.URL.Path[1:]+"?wait", struct{}{}, 0)
+		}
+	case *onWrite == "to-self":
 		next = me
-	case *onWrite == "in-pair":
+	case *onWrite == "once", *onWrite == "in-pair":
 		next = all[max(1-position, 0)]
 	case *onWrite == "in-ring":
 		next = all[(position+1)%len(all)]
@@ -179,7 +196,7 @@ func main() {
 	served.SetUnencryptedHTTP2(true)
 	used.SetHTTP1(!*h2c)
 	used.SetUnencryptedHTTP2(*h2c)
-	client.Transport = &http.Transport{Protocols: used}
+	client.Transport = &http.Transport{Protocols: used, DisableKeepAlives: *redial}
 	resetTimer()
 	go tick()
 	http.HandleFunc("/", serveRaft)
