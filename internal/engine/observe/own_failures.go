@@ -37,6 +37,19 @@ func (w *Watch) asError(f Finding) Finding {
 	return own
 }
 
+// These failures of expectations rest on the absence of messages: a leader's at the deadline, or any in a period. The
+// others rest on clients, or on messages that were decoded.
+var (
+	missedLeaders = []*failure.Kind{
+		failure.NeverLed, failure.LeaderLost, failure.LeaderIgnored, failure.OtherLeader, failure.NamedLeaderMissing,
+		failure.LeaderOutside, failure.GroupLeaderMissing, failure.EndsLeaderless,
+	}
+	missedEvents = []*failure.Kind{
+		failure.NotSteppedDown, failure.TooManyTerms, failure.TooLittleProgress, failure.TooFew, failure.Lag,
+		failure.Leaderless, failure.Failover, failure.FirstLeader,
+	}
+)
+
 // skip is the latest traffic of one sort that was not decoded.
 type skip struct {
 	wire.Skip
@@ -48,8 +61,7 @@ func (ww *wireWatch) refutation(f *Finding) *skip {
 	if ww == nil {
 		return nil
 	}
-	availability := []string{script.Progress, script.LeaderPresent, script.CountsHold, script.TimingHolds}
-	onWire, fields := f.Origin == failure.FromWire, &f.Fields
+	onWire, fields, kind := f.Origin == failure.FromWire, &f.Fields, failure.Lookup(f.Property, f.Code)
 	i := slices.IndexFunc(ww.skipped, func(s skip) bool {
 		involved := s.From == fields.Node || s.To == fields.Node
 		switch {
@@ -57,8 +69,10 @@ func (ww *wireWatch) refutation(f *Finding) *skip {
 			return involved && !s.OnlyTimers
 		case onWire:
 			return check.NeedsLogs(f.Property, f.Code) && !s.OnlyTimers
-		case f.Origin == failure.FromAbort || !slices.Contains(availability, f.Property):
-			return false
+		case slices.Contains(missedLeaders, kind):
+			return s.at >= f.At-2*ww.w.Scenario.Cluster.ElectionTimeout.Max
+		case f.Property != script.Progress || f.Origin == failure.FromAbort:
+			return slices.Contains(missedEvents, kind)
 		}
 		switch fields.Stall {
 		case failure.StallNodeDown, failure.StallUnserved, failure.StallTermIgnored, failure.StallUncommitted:

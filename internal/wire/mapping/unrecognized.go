@@ -34,13 +34,13 @@ var (
 )
 
 // leavesGap reports whether the message may be one that the checks miss. It is not if a settled cluster has sent it
-// beside decoded messages of its kind. A cluster settles only if its idle leader's messages are decoded.
+// too, and lacks no such message. A cluster settles only if its idle leader's messages are decoded.
 func (o *observed) leavesGap(u *unrecognized) bool {
 	switch seen := o.kinds[u.Kind].seen; {
 	case u.Response: // without a decoded reply, the dialect turns off the checks that need one
 		return u.Kind == wire.VoteReply && !seen && !o.kinds[wire.Append].seen && !o.kinds[wire.Heartbeat].seen
 	case u.FaultFree:
-		return u.Kind != 0 && u.Kind != wire.Heartbeat && !seen
+		return u.Kind != 0 && !optional(u.Kind) && !seen
 	}
 	return u.Kind != 0
 }
@@ -58,9 +58,9 @@ func (m *Mapper) skipped(link Link, x *extraction) {
 	switch {
 	case x.kind != 0 || x.response:
 		u.Kind = x.kind
-	case m.kindOfName(x.label) == wire.Heartbeat:
+	case m.kindOfName(x.label) == wire.Heartbeat, hasTerm && forwards(u.Name): // such as a leader's status
 		u.Kind = wire.Heartbeat
-	case hasTerm && !forwards(u.Name):
+	case hasTerm:
 		u.Kind = x.likeliestKind(u.Name)
 	}
 	m.noteUnrecognized(link, u, x.describe)

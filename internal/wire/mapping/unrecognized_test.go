@@ -60,6 +60,7 @@ func TestSuggestedLineDecodesTheMessage(t *testing.T) {
 		want         wire.Kind
 	}{
 		{"Ping", `{"term": 1, "server": "a"}`, wire.Heartbeat},
+		{"LeaderStatus", `{"term": 1, "peers": []}`, wire.Heartbeat},
 		{"Push", `{"term": 1, "items": []}`, wire.Append},
 		{"Canvass", `{"term": 2, "lastLogIndex": 4}`, wire.PreVote},
 		{"Done", `{"term": 1, "success": true}`, wire.AppendReply},
@@ -80,12 +81,13 @@ func TestWhichMessagesLeaveAGap(t *testing.T) {
 	var skips []wire.Skip
 	m := afterElection(t, Options{OnUnclassified: func(s wire.Skip) { skips = append(skips, s) }})
 	post(t, m, 2, 3, "Gossip", `{"term": 1}`)
+	post(t, m, 2, 1, "Report", `{"term": 1, "lastLogIndex": 4}`)
 	post(t, m, 1, 2, "Push", `{"term": 1, "items": []}`)
 	m.MarkSettled(0)
 	skips = nil
 	post(t, m, 2, 3, "Gossip", `{"term": 1}`)
 	post(t, m, 2, 1, "Put", `{"key": "a"}`)
-	post(t, m, 2, 1, "ForwardWrite", `{"term": 1, "key": "a"}`)
+	post(t, m, 2, 1, "Report", `{"term": 1, "lastLogIndex": 4}`)
 	require.Empty(t, skips)
 
 	post(t, m, 1, 2, "Push", `{"term": 1, "items": []}`)
@@ -94,4 +96,14 @@ func TestWhichMessagesLeaveAGap(t *testing.T) {
 	require.False(t, skips[0].OnlyTimers)
 	require.True(t, skips[1].OnlyTimers)
 	require.Contains(t, skips[1].Clause, "n1 sent n3 a message that raftsim cannot classify: Nudge {term}")
+}
+
+func TestMethodOfAnEnvelopeCarriesMessages(t *testing.T) {
+	m := New(Options{})
+	require.Equal(t, wire.Vote, post(t, m, 1, 2, "/Node/Send", `{"requestVote": {"term": 1}}`))
+	post(t, m, 1, 2, "/Node/Put", `{"key": "a"}`)
+	v, err := m.Vocabulary()
+	require.NoError(t, err)
+	require.True(t, v.Carries("/Node/Send"))
+	require.False(t, v.Carries("/Node/Put"))
 }

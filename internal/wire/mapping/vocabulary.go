@@ -16,6 +16,8 @@ import (
 type observed struct {
 	protocol record.Protocol
 	kinds    [wire.Kinds]observedKind
+	// methods lists the first methods that have carried a message.
+	methods []string
 	// others lists the first messages that were not recognized.
 	others []unrecognized
 	// ownHeartbeat is the method of a heartbeat that names no leader, while only leaders have sent it.
@@ -259,4 +261,4 @@ func (v *Vocabulary) describeKind(kind wire.Kind) []string {
 }
 
 // Carries reports whether Raft's messages have been sent to a method.
-func (v *Vocabulary) Carries(method string) bool { return v.seen.hasMethod(method) }
+func (v *Vocabulary) Carries(method string) bool { return slices.Contains(v.seen.methods, method) }
