@@ -120,6 +120,7 @@ func TestForwardingLoops(t *testing.T) {
 		flags string
 		// burst is the number of writes, and nodes the length of the loop, or 0.
 		burst, nodes int
+		again        string
 		tier         tier.Tier
 	}{
 		{flags: "-on-write=to-self -h2c", burst: 3, nodes: 1},
@@ -127,17 +128,17 @@ func TestForwardingLoops(t *testing.T) {
 		{flags: "-on-write=in-pair", burst: 1, nodes: 2, tier: tier.CI},
 		{flags: "-on-write=in-pair -timeout=100ms", burst: 3, nodes: 2, tier: tier.CI},
 		{flags: "-on-write=in-ring -h2c", burst: 3, nodes: 3, tier: tier.CI},
-		{flags: "-on-write=once", burst: 700, tier: tier.CI},
-		{flags: "-on-write=chat", burst: 9, tier: tier.CI},
+		{flags: "-on-write=once", burst: 400, again: ", {at: 3s, burst: 400}", tier: tier.CI},
+		{flags: "-on-write=chat", burst: 3, tier: tier.CI},
 		{flags: "-on-write=chat -redial", burst: 1, tier: tier.CI},
 		{flags: "-on-write=poll -h2c", burst: 1, tier: tier.CI},
-		{flags: "-on-write=leak", burst: 700, tier: tier.CI},
+		{flags: "-on-write=leak", burst: 400, again: ", {at: 3s, burst: 400}", tier: tier.CI},
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			tier.Require(t, c.tier)
 			o := open(t, file(talkerFile+talkerClient), strings.Fields(c.flags)...)
 			scenario := fmt.Sprintf("duration: 30s\nclients: {count: %d, keys: 1000000, rate: 0/s}\n"+
-				"timeline: [{at: 2s, burst: %[1]d}]", c.burst)
+				"timeline: [{at: 2s, burst: %[1]d}%s]", c.burst, c.again)
 			if c.nodes == 0 {
 				requireAllPass(t, strings.Replace(scenario, "30s", "4s", 1), o)
 				return

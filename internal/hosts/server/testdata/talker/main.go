@@ -137,6 +137,13 @@ func serveRaft(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// chat makes many calls that are answered.
+func chat(peer string) {
+	for _, node := range slices.Concat(slices.Repeat([]string{me}, 1000), slices.Repeat([]string{peer}, 300)) {
+		post(node, "put/k1", struct{}{}, 0)
+	}
+}
+
 // serveWrite handles /put/KEY from a client, and /put/KEY?forwarded from a node.
 func serveWrite(w http.ResponseWriter, r *http.Request) {
 	all := slices.Sorted(slices.Values(append([]string{me}, peers...)))
@@ -157,8 +164,11 @@ func serveWrite(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	case *onWrite == "chat":
-		for range 1000 {
-			post(me, "put/k1", struct{}{}, 0)
+		go chat(all[(position+1)%len(all)])
+		if len(r.URL.RawQuery) == 0 {
+			for _, peer := range peers {
+				post(peer, r.URL.Path[1:]+"?forwarded", struct{}{}, 0)
+			}
 		}
 	case *onWrite == "once" && r.URL.RawQuery != "":
 		time.Sleep(election)
