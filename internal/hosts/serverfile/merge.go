@@ -9,7 +9,8 @@ import (
 )
 
 // joinRepeated joins the values of a key that a mapping has twice, if both are mappings or sets. A line that raftsim
-// suggests can then be added to any server file. Any other repetition is left for the decoder to report.
+// suggests can then be added to any server file, as can `wire: none`, which replaces the settings before it. Any other
+// repetition is left for the decoder to report.
 func joinRepeated(n *yaml.Node) {
 	if n.Kind != yaml.MappingNode {
 		return
@@ -24,6 +25,11 @@ func joinRepeated(n *yaml.Node) {
 		key, value := pair[0].Value, pair[1]
 		if first := firsts[entry{key, value.Kind}]; first != nil {
 			first.Content, joined[first] = append(first.Content, value.Content...), true
+			continue
+		}
+		if settings := (entry{key, yaml.MappingNode}); key == "wire" && value.Value == "none" && firsts[settings] != nil {
+			*firsts[settings] = *value
+			delete(firsts, settings)
 			continue
 		}
 		isSet := key == "unknown" || key == "waive" || key == "data"

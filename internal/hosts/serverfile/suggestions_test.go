@@ -77,6 +77,15 @@ func TestSuggestedLinesCanBePasted(t *testing.T) {
 	}
 }
 
+func TestLaterWireNoneReplacesTheSettings(t *testing.T) {
+	f, err := Parse("s.yaml", []byte(example+"wire: {fields: {entries: e}}\nwire: none"))
+	require.NoError(t, err)
+	require.True(t, f.Wire.None)
+	require.Empty(t, f.Wire.FieldNames())
+	_, err = Parse("s.yaml", []byte(example+"wire: none\nwire: {fields: {entries: e}}"))
+	require.ErrorContains(t, err, "wire is given twice")
+}
+
 func TestRepeatedKeysAreJoined(t *testing.T) {
 	f, err := Parse("s.yaml", []byte(example+"client: {unknown: [a]}\nclient: {unknown: [b], http: {read: {value: v}}}"))
 	require.NoError(t, err)
