@@ -234,7 +234,7 @@ func (r *retester) printTotals(ctx context.Context, d obligation.Decision) {
 		}
 	}
 	totals := ": retested " + phrase.Count(len(r.results), "failure") + ": " + strings.Join(answers, ", ")
-	render.PrintVerdict(out, d.Outcome, totals, r.progress.Took(ctx.Err() != nil))
+	render.PrintVerdict(out, d, totals, r.progress.Took(ctx.Err() != nil))
 }
 
 func (r *retester) printItems(s console.Streams, d obligation.Decision) {

@@ -36,6 +36,28 @@ func TestVerdictIsTheLastLineOfEveryView(t *testing.T) {
 	}
 }
 
+func TestLayoutsAgreeOnTheVerdictAndItsReason(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	const outage = ": no failure, but the cluster did not work"
+	for _, c := range []struct {
+		arguments, want string
+		code            int
+	}{
+		{"PASS.yaml", "PASS", 0},
+		{"FAIL.yaml", "FAIL: leader-elected/never-elected", console.ExitViolation},
+		{"INCOMPLETE.yaml", "INCOMPLETE" + outage, 0},
+		{"INCOMPLETE.yaml --strict", "INCONCLUSIVE" + outage, console.ExitInconclusive},
+	} {
+		// A rule adds a summary to the detailed layout.
+		for _, command := range []string{"run", "run rules/late-votes", "replay"} {
+			for _, layout := range []string{"", " --details"} {
+				line := command + " --seed 1 " + c.arguments + layout
+				require.Regexp(t, `\n`+c.want+` \(.*\)\n$`, exits(t, c.code, line), line)
+			}
+		}
+	}
+}
+
 func TestOutageHasALabelOfItsOwn(t *testing.T) {
 	inDirectoryWithEachVerdict(t)
 	for _, command := range []string{"run INCOMPLETE.yaml", "replay INCOMPLETE.yaml --seed 1"} {
