@@ -65,6 +65,7 @@ func (s *activitySweep) tryRemainingLocks(ctx context.Context) {
 }
 
 // planTrials is [interruption.Plan], in which reserved stalls replace up to a fifth of the trials, the least valuable.
+// The other interruptions keep the rest, so that a program with many locks is still crashed and cut off.
 func (s *activitySweep) planTrials(recordings []*interruption.Report, second []string, limit int) []interruption.Trial {
 	var stalls []interruption.Trial
 	if s.Effort != Quick {
