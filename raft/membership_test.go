@@ -243,6 +243,21 @@ func TestLeaderRefusesTheReadOfARemovedNode(t *testing.T) {
 	require.Equal(t, []raft.Read{{ID: 7, Index: 0}}, c.nodes[3].reads)
 }
 
+func TestLeaderRefusesTheReadOfAWipedNode(t *testing.T) {
+	c := newCluster(t, 3)
+	c.elect(1)
+	c.wipe(3)
+	c.restart(3)
+	c.now += heartbeat
+	c.beat(1)
+	c.settle(c.all()...)
+	c.read(3, 7)
+	c.deliver(filter{from: 3})
+	require.ErrorIs(t, c.refused, raft.ErrOtherIncarnation)
+	c.deliver(filter{to: 3})
+	require.Equal(t, []raft.Read{{ID: 7, Index: 0}}, c.nodes[3].reads)
+}
+
 // An operator may put back an old disk, or start a node twice.
 func TestAnEarlierNodeOfAMembersNameDisturbsNobody(t *testing.T) {
 	c := newCluster(t, 3)
