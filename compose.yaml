@@ -25,6 +25,7 @@ x-settings: &settings
   # From your environment, if they are set there.
   RAFTD_ELECTION_TIMEOUT:
   RAFTD_HEARTBEAT:
+  RAFTD_JOIN:
 
 services:
   node1:

@@ -20,7 +20,8 @@ import (
 const withoutIdentity = "4a3bc349"
 
 // leftoverAdvice ends the report of a conflict between identities.
-const leftoverAdvice = "stop the node whose data is left over, empty its data directory, and start it with --join"
+const leftoverAdvice = "stop the node whose data is left over, empty its data directory, and start it with --join " +
+	"and a member in --peers"
 
 // foundCluster starts the first three of n nodes as a new cluster, and writes a key.
 func foundCluster(t *testing.T, n int, key string) *cluster {
@@ -99,7 +100,11 @@ func (c *cluster) requireIsolated(t *testing.T, k int) {
 	t.Helper()
 	c.nodes[k].mentions(t, "cluster conflict: ", leftoverAdvice)
 	c.notReady(t, k, leftoverAdvice)
-	require.Equal(t, exitFailed, c.at(t, k, "get", "new", "--timeout=1s").code)
+	eventually(t, "a read is refused", func() bool { // on a busy machine, it may time out instead
+		code := c.at(t, k, "get", "new", "--timeout=1s").code
+		require.NotEqual(t, exitDone, code)
+		return code == exitFailed
+	})
 }
 
 // editOwner changes the node.json of node k, which must be down, and returns the result.
@@ -185,9 +190,12 @@ func TestLeftoverNodeAddedBeforeItStartsNeverVotes(t *testing.T) {
 func TestNodeOfItsOwnClusterNeverVotes(t *testing.T) {
 	t.Parallel()
 	c := foundCluster(t, 4, "new")
+	c.startWith(t, 3, c.peersFlag(3))
+	c.must(t, 3, "health", "--ready")
+	c.nodes[3].kill()
 	c.must(t, 0, "member", "add", "n4="+c.addresses[3], "--no-wait")
-	alone := startNode(t, "--id=n4", "--data", c.data(3), "--listen", c.addresses[3], "--peers", "n4="+c.addresses[3])
-	alone.mentions(t, "cluster conflict: ", leftoverAdvice)
+	c.startWith(t, 3, c.peersFlag(3))
+	c.nodes[3].mentions(t, "cluster conflict: ", leftoverAdvice)
 	c.fails(t, 0, leftoverAdvice, "member", "add", "n4")
 	c.fails(t, 0, leftoverAdvice, "status")
 	require.Regexp(t, `n4 +\S+ +learner`, c.at(t, 0, "status").out)
@@ -238,6 +246,10 @@ func TestClientRefusesTwoClustersWithOneName(t *testing.T) {
 			return got.code == exitFailed && strings.Contains(got.err, `different clusters that are both named "raftd"`)
 		})
 	}
+	for k, address := range c.addresses { // the advice: ask each endpoint alone, and list the nodes of one cluster
+		require.Contains(t, c.must(t, k, "status"), address)
+		require.Equal(t, address+"\n", c.must(t, k, "get", "key"))
+	}
 }
 
 func TestEmptyNodeWithoutJoinIsAddedByName(t *testing.T) {
@@ -273,6 +285,13 @@ func TestStatusReportsDifferentReplicas(t *testing.T) {
 	c.must(t, 0, "member", "add", "n2="+c.addresses[1], "--learner")
 	c.startWith(t, 1, "--election-timeout=1h..2h")
 	c.fails(t, 0, "n1 and n2 have different data at entry", "status")
+
+	c.fails(t, 0, "empty the data directories of the others, and start them with --join and a member in --peers", "status")
+	c.wipe(t, 1)
+	c.startWith(t, 1, "--join")
+	c.must(t, 1, "health", "--ready")
+	c.agree(t)
+	c.must(t, 0, "status")
 }
 
 func TestStatusSucceedsUnderLoad(t *testing.T) {
@@ -330,6 +349,7 @@ func TestRollbackTo013AndUpgradeAgain(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	old := buildRelease(t, withoutIdentity)
+	t.Run("wiped first node", func(t *testing.T) { wipeFirstNodeAmong013(t, old) })
 	roll := func(c *cluster, l *load, program string, nodes int) {
 		c.program = program
 		for k := range nodes {

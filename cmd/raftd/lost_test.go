@@ -51,12 +51,10 @@ func (c *cluster) replace(t *testing.T, k int) {
 	name := fmt.Sprintf("n%d", k+1)
 	said := c.nodes[k].errors.String()
 	require.Contains(t, said, name+" has lost acknowledged entries: wipe it and add it again")
-	require.Contains(t, said, "delete the data directory "+c.data(k)+", restart the node, and run: raftd member add "+name)
+	require.Contains(t, said, wipeAdvice(c.data(k)))
 	require.NoError(t, os.RemoveAll(c.data(k)))
-	c.start(t, k)
-	c.nodes[k].says(t, "to add it back, run: raftd member add "+name)
-	got := raftd(t, "member", "add", name, "--endpoints", strings.Join(c.addresses, ","))
-	require.Equal(t, exitDone, got.code, got.err)
+	c.startWith(t, k, "--join")
+	c.must(t, k, "health", "--ready")
 	c.agree(t)
 }
 
@@ -192,8 +190,7 @@ func TestADamagedFileIsNamed(t *testing.T) {
 		c.start(t, k)
 		require.Equal(t, exitFailed, c.nodes[k].exits(t))
 		require.Contains(t, c.nodes[k].errors.String(), filepath.Base(files[0])+" is corrupt")
-		require.Contains(t, c.nodes[k].errors.String(),
-			"to wipe it, delete the data directory "+c.data(k)+", restart the node, and run: raftd member add n")
+		require.Contains(t, c.nodes[k].errors.String(), wipeAdvice(c.data(k)))
 		require.NoError(t, os.WriteFile(files[0], whole, 0o600))
 		c.start(t, k)
 		c.agree(t)

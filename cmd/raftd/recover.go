@@ -76,8 +76,8 @@ is missing or corrupt, and 4 if the copy has no usable log.end to verify its len
 					names = append(names, id.String())
 				}
 				slices.Sort(names)
-				s.printf("Then delete the data directories of %s, and start them with --cluster %s --join.\n",
-					strings.Join(names, " and "), cluster)
+				s.printf("Then delete the data directories of %s, and start them with --cluster %s --join and %v in "+
+					"--peers.\n", strings.Join(names, " and "), cluster, node.Node)
 			}
 			s.printf(afterRecovery, node.Cluster, cluster)
 			return nil

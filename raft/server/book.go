@@ -63,9 +63,13 @@ func openBook(dir string, given map[raft.NodeID]string) (*book, error) {
 	}
 	if err == nil {
 		var file bookFile
-		if err := json.Unmarshal(text, &file); err != nil || file.Version != bookVersion {
-			return nil, fmt.Errorf("%s is corrupt or has an unsupported version; delete it and list all nodes in --peers: "+
-				"version %d, %v", b.path, file.Version, err)
+		err := json.Unmarshal(text, &file)
+		if err == nil && file.Version != bookVersion {
+			err = fmt.Errorf("version %d", file.Version)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s is corrupt or has an unsupported version; "+
+				"delete it and list all nodes in --peers: %w", b.path, err)
 		}
 		for _, p := range file.Nodes {
 			if p != nil {

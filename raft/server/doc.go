@@ -24,7 +24,8 @@
 //
 // A node with an empty log asks its peers whether it has participated before, since it may have lost votes and
 // acknowledged entries. Peers share this knowledge with each other. If the only peer that knew is down, the node is
-// mistaken for a new one.
+// mistaken for a new one. A node without peers waits for their calls instead. A node with a log and a new address first
+// checks that it is not the copy of a running node.
 //
 // # Peer identity
 //
