@@ -21,6 +21,12 @@ func Rewrite(name string, src []byte, roster Roster, settings []Setting) ([]byte
 			return nil, err
 		}
 	}
+	if !has(root, "name") { // the text may be read under another name
+		named := Setting{Key: "name", Value: word(s.Name)}
+		if err := named.apply(root); err != nil {
+			return nil, err
+		}
+	}
 	last := root.lastLine()
 	for i := range root.pairs {
 		if p := &root.pairs[i]; p.pos.Line == 0 {

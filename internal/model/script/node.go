@@ -102,7 +102,7 @@ func (r *reports) mapping(n *node, where string, known []string) (fields, bool) 
 	for _, p := range n.pairs {
 		switch {
 		case !slices.Contains(known, p.key):
-			r.at(p.pos, "unknown key %s in %s; %s", quote(p.key), where, instead(p.key, known))
+			r.at(p.pos, "unknown key %s in %s; %s", quote(p.key), where, insteadOfKey(where, p, known))
 			f.odd = true
 		case p.value.kind == scalar && p.value.is == null:
 			r.at(p.pos, "%s has no value; give it one or leave the key out", quote(p.key))

@@ -57,8 +57,8 @@ func TestReadRefuses(t *testing.T) {
 // What no text file can hold is in here.
 func TestReadRefusesBytes(t *testing.T) {
 	for _, c := range []struct{ name, file, want string }{
-		{"empty", "", "bad.yaml:1:1: the file is empty; a scenario needs at least name and duration"},
-		{"blank", " \n\t\r\n", "bad.yaml:1:1: the file is empty; a scenario needs at least name and duration"},
+		{"empty", "", "bad.yaml:1:1: the file is empty; a scenario needs at least a duration"},
+		{"blank", " \n\t\r\n", "bad.yaml:1:1: the file is empty; a scenario needs at least a duration"},
 		{"nul", "name: x\nab\x00c\n",
 			"bad.yaml:2:3: control character 0x00; a scenario is a text file\n    ab\\x00c\n      ^"},
 		{"escape", "name: x # \x1b[2J\n",

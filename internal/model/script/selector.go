@@ -188,7 +188,11 @@ func (r *reader) insteadOfSelector(s string) string {
 func (r *reader) node(n *node, s string) (id raftdef.NodeID, ok, isNode bool) {
 	digits, named := strings.CutPrefix(s, "n")
 	if !named || !decimal(digits) {
-		return r.service(n, s)
+		id, ok, isNode = r.service(n, s)
+		if !isNode {
+			isNode = r.refuseHabit(n, inNode, "the name of a node")
+		}
+		return id, ok, isNode
 	}
 	if id, ok = nodeNumber(s); !ok || !r.knows(id) {
 		r.on(n, "there is no node %s; the cluster has %s", quote(s), r.size())

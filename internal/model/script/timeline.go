@@ -113,7 +113,7 @@ func (r *reader) entries(items []*node, depth int) []placed {
 }
 
 func (r *reader) entry(n *node, depth int) (placed, bool) {
-	f, ok := r.mapping(n, "a timeline entry", entryKeys)
+	f, ok := r.mapping(n, inEntry, entryKeys)
 	if !ok {
 		return placed{}, false
 	}

@@ -312,6 +312,10 @@ func (r *reports) times(n *node, low time.Duration) (DurationRange, bool) {
 	if !ok {
 		return DurationRange{}, false
 	}
+	refused := r.refuseHabit(n, inRange, "a range")
+	if refused {
+		return DurationRange{}, false
+	}
 	t, err := parseTimes(s, "ms")
 	if err == nil && t.Min < low {
 		err = fmt.Errorf("%s is shorter than %v", s, low)
@@ -327,6 +331,10 @@ func (r *reports) times(n *node, low time.Duration) (DurationRange, bool) {
 func (r *reports) window(n *node) (DurationRange, bool) {
 	s, ok := r.scalar(n, "a window like 2s..4s")
 	if !ok {
+		return DurationRange{}, false
+	}
+	refused := r.refuseHabit(n, inRange, "a window")
+	if refused {
 		return DurationRange{}, false
 	}
 	if !strings.Contains(s, "..") {
