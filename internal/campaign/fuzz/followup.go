@@ -91,4 +91,6 @@ func (c *Campaign) followUp(ctx context.Context, p *Played, warning *scenarios.R
 	return nil
 }
 
-func followUpName(seed uint64) string { return fmt.Sprintf("follow-up-%d.yaml", seed) }
+const followUpPrefix = "follow-up-"
+
+func followUpName(seed uint64) string { return fmt.Sprintf("%s%d.yaml", followUpPrefix, seed) }

@@ -86,6 +86,7 @@ func (r *Report) Read(paths []string) error {
 		r.Files++
 		r.Sources = append(r.Sources, h.Source, cmp.Or(one.totals.Source, h.Source))
 		r.sum(&one.totals)
+		locateFollowUps(path, &one.account)
 		r.addAccount(h, &one.account)
 		r.Assertions.Add(one.assertions)
 	}
@@ -109,6 +110,8 @@ type ScenarioAccount struct {
 	triage.Account
 	// Scenario is [Header].Scenario.
 	Scenario string
+	// Deadlines is set if some campaign has checked the scenario's own expectations.
+	Deadlines bool
 }
 
 func (r *Report) addAccount(h *Header, more *triage.Account) {
@@ -117,6 +120,7 @@ func (r *Report) addAccount(h *Header, more *triage.Account) {
 		i, r.accounts = len(r.accounts), append(r.accounts, &ScenarioAccount{Scenario: h.Scenario})
 	}
 	r.accounts[i].Merge(more)
+	r.accounts[i].Deadlines = r.accounts[i].Deadlines || h.Strategy == Deadlines
 }
 
 // Accounts returns what the report's campaigns have shown.

@@ -235,6 +235,7 @@ func resumed(path string, f *os.File, h Header) (*recorded, error) {
 	if err := r.header.same(path, h); err != nil {
 		return nil, err
 	}
+	locateFollowUps(path, &r.account)
 	if err := f.Truncate(r.sound); err != nil {
 		return nil, err
 	}
