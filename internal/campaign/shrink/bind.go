@@ -10,35 +10,93 @@ import (
 	"raftsim/scenarios"
 )
 
-// bind replaces what a run draws or waits for by what it drew: nodes by name instead of selectors, times instead of
-// milestones. Entries that did not start go. Where that cannot be done for all entries at once, it is for those where it can.
+// bind replaces selectors with the nodes that the run has chosen, and conditions with the times at which they were met.
+// Entries that did not start are removed. If that loses the failure, it binds the entries one by one.
 func (s *shrinker) bind() {
 	w := s.watch()
 	all := s.changed()
 	all.Timeline = nil
+	replacements := make([]*script.Entry, len(s.now.Scenario.Timeline))
 	for _, st := range w.started {
 		if e, ok := bound(s.now.Scenario, &s.now.Scenario.Timeline[st.Entry], &st); ok {
 			all.Timeline = append(all.Timeline, e)
+			replacements[st.Entry] = &e
 		}
 	}
 	sortTimeline(all.Timeline)
-	if s.try(all) {
-		return
+	kept := s.try(all)
+	if !kept {
+		s.replaceEach(replacements)
 	}
-	// One after the other, the last first, so that the places of those before stay.
-	for k := len(w.started) - 1; k >= 0; k-- {
-		st := &w.started[k]
-		c := s.changed()
-		if st.Entry >= len(c.Timeline) {
+}
+
+// replaceEach tries to replace single entries of the timeline, the last first. It skips those whose replacement is nil.
+func (s *shrinker) replaceEach(replacements []*script.Entry) {
+	// A candidate is sorted, which moves its entries, so the indexes refer to this copy.
+	entries := slices.Clone(s.now.Scenario.Timeline)
+	for i, e := range slices.Backward(replacements) {
+		if e == nil {
 			continue
 		}
-		if e, ok := bound(c, &c.Timeline[st.Entry], st); ok {
-			c.Timeline[st.Entry] = e
-			sortTimeline(c.Timeline)
-			s.try(c)
+		c := s.changed()
+		c.Timeline = slices.Clone(entries)
+		c.Timeline[i] = *e
+		sortTimeline(c.Timeline)
+		kept := s.try(c)
+		if kept {
+			entries[i] = *e
 		}
 	}
 }
+
+// dropAwaits removes the awaits that only pass time. Binding often fails for a long timeline, because it shifts some
+// event, and succeeds once the other faults are gone. An await that the failure needs then gets a time of its own.
+func (s *shrinker) dropAwaits() {
+	for _, bind := range []func(){s.bind, s.bindAwaits} {
+		if s.spent() || !slices.ContainsFunc(s.now.Scenario.Timeline, isAwait) {
+			return
+		}
+		before := s.better
+		bind()
+		if s.better > before {
+			s.dropEntries()
+		}
+	}
+}
+
+// bindAwaits detaches each await from the one that it follows.
+func (s *shrinker) bindAwaits() {
+	entries := s.now.Scenario.Timeline
+	if !slices.ContainsFunc(entries, isChainedAwait) {
+		return
+	}
+	replacements := make([]*script.Entry, len(entries))
+	for _, c := range s.watch().completions {
+		for i, e := range entries {
+			a, _ := e.Action.(script.Await)
+			if a.Name != c.Name || !isChainedAwait(e) || len(c.Nodes) == 0 {
+				continue
+			}
+			if a.Nodes.Kind != script.SelAll {
+				a.Nodes = nodes(c.Nodes)
+			}
+			e.Action = a
+			e.Trigger = script.Trigger{Kind: script.At, From: c.Began}
+			if a.Event != "" { // or else it would see the event that has started it
+				e.Trigger.From += time.Nanosecond
+			}
+			replacements[i] = &e
+		}
+	}
+	s.replaceEach(replacements)
+}
+
+func isAwait(e script.Entry) bool {
+	_, is := e.Action.(script.Await)
+	return is
+}
+
+func isChainedAwait(e script.Entry) bool { return isAwait(e) && e.Trigger.After != "" }
 
 // aimTolerance delays an entry that followed an event inside a server, when it is given a time. If the failure needs
 // the exact moment, the entry thus keeps its await, which says what the moment is.
@@ -54,10 +112,13 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	case e.Trigger.Kind == script.When:
 		// A milestone starts its entries after the events of its time, an `at` before them.
 		b.Trigger = script.Trigger{Kind: script.At, From: st.At + time.Nanosecond}
+		end := st.At + length // a nanosecond more could reach into the window of an expectation
 		if st.After != "" {
 			b.Trigger.From = min(st.At+aimTolerance, sc.Duration)
+			end = b.Trigger.From + length
 		}
-		if end := min(b.Trigger.From+length, sc.Duration); length > 0 && end > b.Trigger.From {
+		end = min(end, sc.Duration)
+		if length > 0 && end > b.Trigger.From {
 			b.Trigger.Kind, b.Trigger.To = script.During, end
 		}
 	case e.Trigger.Spread+e.Trigger.ForSpread > 0:

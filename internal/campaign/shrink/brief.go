@@ -16,6 +16,7 @@ func (s *shrinker) reduceBriefly() {
 	s.bind()
 	s.dropLabelled()
 	s.dropEntries()
+	s.dropAwaits()
 	s.findCauses()
 	s.dropNodes()
 	s.cutOff()

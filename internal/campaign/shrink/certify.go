@@ -68,7 +68,7 @@ func (s *shrinker) needed(m *Minimum) ([]uint64, error) {
 		}
 		c := s.changed()
 		c.Timeline = slices.Delete(c.Timeline, i, i+1)
-		f, err := s.parse(script.Format(c))
+		f, err := s.parseCandidate(c, script.Format(c))
 		if err != nil {
 			continue // what is left is no scenario
 		}
@@ -124,7 +124,7 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 
 // allPass says whether a changed scenario shows nothing wrong, with each of the seeds.
 func (s *shrinker) allPass(c *script.Scenario, seeds []uint64) bool {
-	f, err := s.parse(script.Format(c))
+	f, err := s.parseCandidate(c, script.Format(c))
 	if err != nil || s.spent() {
 		return false
 	}

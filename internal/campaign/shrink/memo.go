@@ -24,7 +24,6 @@ const (
 	askRepeat = "repeat"
 	askWatch  = "watch"
 	askCause  = "cause"
-	askLed    = "led"
 	askTasks  = "tasks"
 	askSound  = "sound"
 	askParse  = "parse"

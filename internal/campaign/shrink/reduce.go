@@ -47,10 +47,15 @@ const (
 	manyOthers = 30
 )
 
-// searchWider tries harder where much is left: a failure that takes luck, such as which bit of a log rots, goes away with nearly every
-// change of what comes before, and is there again with another seed. Half of what is left of the budget is for what follows.
+// searchWider tries more seeds for each removal if many entries are left. A failure that takes luck, such as which bit
+// of a log is corrupted, is lost with nearly every change, and returns with another seed. So does a narrowly missed
+// expectation, whose faults may not get harsher. Half of the remaining budget is kept for the later passes.
 func (s *shrinker) searchWider() {
-	if len(s.now.Scenario.Timeline) <= mostEntries || s.spent() {
+	few := mostEntries
+	if s.missesExpectation() {
+		few = 1
+	}
+	if len(s.now.Scenario.Timeline) <= few || s.spent() {
 		return
 	}
 	whole := s.o

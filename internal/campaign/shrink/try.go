@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
@@ -154,7 +155,7 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 		return false
 	}
 	s.tried[string(text)] = true
-	f, err := s.parse(text)
+	f, err := s.parseCandidate(sc, text)
 	if err != nil {
 		return false
 	}
@@ -268,10 +269,13 @@ func clip[T any](s []T) []T { return slices.Clip(s) }
 
 // watched is what a run did that explicit events can stand for.
 type watched struct {
-	started []scenarios.Started
-	timers  []firing
-	lost    []loss
-	result  scenarios.Result
+	started     []scenarios.Started
+	completions []timeline.Completion
+	timers      []firing
+	lost        []loss
+	// firstLeader is the time of the first election, or never.
+	firstLeader time.Duration
+	result      scenarios.Result
 }
 
 // firing is an election timer that fired by itself.
@@ -286,9 +290,11 @@ type loss struct {
 	from, to raftdef.NodeID
 }
 
-// watch plays the scenario so far again and notes what it did.
-func (s *shrinker) watch() watched {
-	q := about(askWatch, s.now, s.seed)
+// watch repeats the run of the current scenario, and records what it did.
+func (s *shrinker) watch() watched { return s.watchRun(s.now, s.seed) }
+
+func (s *shrinker) watchRun(f scenarios.File, seed uint64) watched {
+	q := about(askWatch, f, seed)
 	w := remembered(s, q, func() (w watched) {
 		o := s.o.Run
 		o.Trace = func(e *sim.Event) {
@@ -299,8 +305,19 @@ func (s *shrinker) watch() watched {
 				w.lost = append(w.lost, loss{e.At, e.From, e.Node})
 			}
 		}
-		o.AtEnd = func(r *scenarios.Run) { w.started = r.Started() }
-		w.result = s.now.Run(s.seed, o)
+		w.firstLeader = never
+		var last time.Duration
+		o.Each = func(r *scenarios.Run, e *sim.Event) { // it sees the state that has held since the previous event
+			if r.Watch().Elections > 0 {
+				w.firstLeader = min(w.firstLeader, last)
+			}
+			last = e.At
+		}
+		o.AtEnd = func(r *scenarios.Run) {
+			w.started = r.Started()
+			w.completions = verdict.Completions(r)
+		}
+		w.result = f.Run(seed, o)
 		return w
 	})
 	s.count(q, w.result.Events)
