@@ -2,7 +2,6 @@ package explain_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -26,8 +25,8 @@ func TestNoActionIsOmitted(t *testing.T) {
 			require.Equal(t, 1, strings.Count(x.Text(), fmt.Sprintf("disk {sync: %v} on n1", d.Sync)), x.Text())
 		}
 	}
-	require.True(t, slices.Contains(texts(x), "n1 crashes; n2 crashes; n3 crashes; "+
-		"from now on no node can reach a majority (at most 0 of 3 voters)"), x.Text())
+	require.Contains(t, x.Text(), "n1 crashes; n2 crashes; n3 crashes; "+
+		"from now on no node can reach a majority (at most 0 of 3 voters)")
 	require.Contains(t, x.Text(), "1% loss")
 	require.NotContains(t, x.Text(), "restarts")
 }

@@ -79,7 +79,7 @@ func (s scene) minority(m minority) *Figure {
 const earlyAnswer = "committed-entries/answered-before-commit"
 
 // acknowledgements shows the nodes that a leader knew to have an entry when it answered the entry's client. It returns
-// nil if they are a majority, or if the messages do not show them.
+// nil unless they are known to be too few.
 func (s scene) acknowledgements() *Figure {
 	leader := s.track(s.Node).At(s.at)
 	if leader.Role != raftdef.Leader {
@@ -97,7 +97,7 @@ func (s scene) acknowledgements() *Figure {
 			holders = append(holders, t.From)
 		}
 	}
-	q := s.quorum(s.Prose("{node} answers the client"), toCommit, holders, s.run.Voters(s.at)...)
+	q := s.quorum(s.Prose("{node} answers the client"), toCommit, holders, s.run.VotersOf(s.Node, s.at)...)
 	if !q.Short {
 		return nil
 	}
@@ -105,6 +105,7 @@ func (s scene) acknowledgements() *Figure {
 }
 
 // quorum gives a seat to every voter and every node that has run. It counts the support in each set of voters.
+// Without sets, the voters are not known, and it only shows the support.
 func (s scene) quorum(title string, needs size, support []raftdef.NodeID, sets ...[]raftdef.NodeID) Quorum {
 	q := Quorum{Title: title}
 	for i := range s.run.Nodes {
@@ -112,6 +113,7 @@ func (s scene) quorum(title string, needs size, support []raftdef.NodeID, sets .
 		seat := Seat{Node: t.ID, Supports: slices.Contains(support, t.ID)}
 		switch {
 		case slices.Contains(slices.Concat(sets...), t.ID):
+		case len(sets) == 0 && t.Index(s.at) >= 0:
 		case slices.Contains(s.run.Learners(s.at), t.ID):
 			seat.Outside = "learner"
 		case t.Index(s.at) >= 0:
@@ -155,7 +157,7 @@ func (s scene) election(caption string, term raftdef.Term, candidates ...raftdef
 		for _, voter := range votes {
 			cast[voter]++
 		}
-		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), toElect, votes, s.run.Voters(began)...))
+		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), toElect, votes, s.run.VotersOf(id, began)...))
 	}
 	if !slices.ContainsFunc(s.run.Events, func(e recording.Event) bool { return e.RPC == raftdef.MsgVoteReply }) {
 		return nil // the subject's votes are not visible

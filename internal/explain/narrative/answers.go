@@ -70,8 +70,12 @@ func leaderKnew(f *finder, leader *recording.State, index raftdef.Index, entryTe
 	slices.Sort(holders)
 	holders = slices.Compact(holders)
 	replies := messages{kinds: appendReplies, to: leader.ID, term: leader.Term, reaching: index}
-	f.claim(quorum{len(holders) > 1 && f.majority(holders, at), replies})
-	if f.majority(holders, at) {
+	support := f.Count(leader.ID, holders, at)
+	if support == recording.Uncertain {
+		return "", ""
+	}
+	f.claim(quorum{len(holders) > 1 && support == recording.Majority, replies})
+	if support == recording.Majority {
 		if entryTerm == leader.Term {
 			return "", ""
 		}

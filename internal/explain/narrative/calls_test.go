@@ -15,6 +15,7 @@ import (
 func withTraffic(seconds int, each func(second int) []recording.Transmission) *finder {
 	up := []recording.State{{Up: true, Decoded: true}}
 	r := &recording.Run{Nodes: []recording.Track{{ID: 1, States: up}, {ID: 2, States: up}}}
+	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}}})
 	for i := range seconds + 2 {
 		at := time.Duration(i) * time.Second
 		r.Events = append(r.Events, recording.Event{At: at})

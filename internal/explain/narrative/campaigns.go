@@ -147,7 +147,8 @@ func unusedMajority(f *finder, v *Violation) Diagnosis {
 	all := f.elections(v.since, v.at)
 	for _, e := range all {
 		for _, c := range e.candidates {
-			if votes, ids := votesReceived(f.query, &c, v.at); !e.won && len(votes) > 0 && f.majority(ids, c.Event) {
+			votes, ids := votesReceived(f.query, &c, v.at)
+			if !e.won && len(votes) > 0 && f.majority(c.ID, ids, c.Event) {
 				terms, last, events, voters = terms+1, c, votes, ids
 			}
 		}
@@ -180,7 +181,7 @@ func missingVoter(f *finder, v *Violation) Diagnosis {
 			why = cmp.Or(why, reason)
 			return reason != ""
 		})
-		if !f.majority(useful, v.at) {
+		if f.minority(id, useful, v.at) {
 			f.follow(f.stood(id, f.Nodes[id-1].At(v.at).Term, v.at), cause)
 			return stalled(NoWinner, why, "")
 		}
@@ -203,7 +204,7 @@ func askedBy(q query, id raftdef.NodeID, since, at int) (asked []raftdef.NodeID)
 }
 
 func whyNoVote(f *finder, id, voter raftdef.NodeID, asked []raftdef.NodeID, routes []*calls, since, at int) string {
-	if voter == id || !slices.Contains(slices.Concat(f.Voters(at)...), voter) {
+	if voter == id || !slices.Contains(slices.Concat(f.VotersOf(id, at)...), voter) {
 		return ""
 	}
 	if !slices.Contains(asked, voter) {

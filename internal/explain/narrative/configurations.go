@@ -34,7 +34,7 @@ var configurationCauses = []proposer{
 func completedByNonVoters(q query, leader raftdef.NodeID, replies []recording.Transmission, at int) (
 	outside []recording.Transmission,
 ) {
-	sets, senders := q.Voters(at), []raftdef.NodeID{leader}
+	sets, senders := q.VotersOf(leader, at), []raftdef.NodeID{leader}
 	if len(sets) != 1 {
 		return nil
 	}
@@ -47,7 +47,7 @@ func completedByNonVoters(q query, leader raftdef.NodeID, replies []recording.Tr
 			outside = append(outside, t)
 		}
 	}
-	if q.majority(senders, at) || 2*len(senders) <= len(sets[0]) {
+	if q.majority(leader, senders, at) || 2*len(senders) <= len(sets[0]) {
 		return nil
 	}
 	return outside
@@ -174,7 +174,7 @@ func nonVoterClause(f *finder, id raftdef.NodeID, term raftdef.Term, at int) Dia
 	senders := []raftdef.NodeID{id}
 	for i, t := range slices.Backward(replies) {
 		senders = append(senders, t.From)
-		if !f.majority(senders, at) {
+		if !f.majority(id, senders, at) {
 			continue
 		}
 		// The first half of the silence may have the replies to the last round that reached the voters.

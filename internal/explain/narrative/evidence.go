@@ -198,42 +198,51 @@ func misfit(f *finder, i int) bool {
 // lease adds the last message of a leader that a majority acknowledged, and the clock faults in force.
 func lease(f *finder, v *Violation) Diagnosis {
 	id := v.Fields.Node
-	asked := map[raftdef.NodeID]bool{} // whose last answer was found
-	first, there := v.at, 0            // first is when the leader asked the earliest of these
-	for n := range f.Nodes {
-		if f.Nodes[n].At(v.at).Event >= 0 {
-			there++
-		}
-	}
-	for i := v.at; i >= 0 && len(asked) < there/2; i-- {
+	heard, first := []raftdef.NodeID{id}, v.at
+	for i := v.at; i >= 0 && !f.majority(id, heard, v.at); i-- {
 		e := &f.Events[i]
-		if e.Node != id || e.From == raftdef.None || e.Kind != recording.Reply && e.Kind != recording.Refusal {
+		isReply := e.Kind == recording.Reply || e.Kind == recording.Refusal
+		if !isReply || e.Node != id || slices.Contains(heard, e.From) {
 			continue
 		}
-		if asked[e.From] {
-			continue
+		sent := acknowledgedSend(f.query, i)
+		if sent < 0 {
+			return Diagnosis{}
 		}
-		sent := i // through what it answers, which may have waited for the disk
-		for range 4 {
-			if k := f.CausedBy(sent); k >= 0 && f.Events[sent].Node != id || sent == i && k >= 0 {
-				sent = k
-			}
-		}
-		asked[e.From], first = true, min(first, sent)
+		heard = append(heard, e.From)
+		first = min(first, sent)
 	}
-	if len(asked) < there/2 || first == v.at {
+	if !f.majority(id, heard, v.at) || first == v.at {
 		return Diagnosis{}
 	}
 	f.add(first, cause)
 	f.note(first, fmt.Sprintf("this is %v's last message that a majority acknowledges", id))
-	f.note(v.at, fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
-		id, (f.Events[v.at].At-f.Events[first].At).Round(100*time.Microsecond)))
+	age := fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
+		id, (f.Events[v.at].At - f.Events[first].At).Round(100*time.Microsecond))
+	if f.Scenario != nil && f.Scenario.Cluster.Lease > 0 {
+		age += fmt.Sprintf(", and the lease is %v", f.Scenario.Cluster.Lease)
+	}
+	f.note(v.at, age)
 	for _, s := range f.Spells {
 		if s.Kind == recording.WrongClock && s.Holds(v.at) {
 			f.add(s.From, cause)
 		}
 	}
 	return Diagnosis{}
+}
+
+// acknowledgedSend returns the event that sent the append which a reply acknowledges, or -1. A reply may leave after a
+// sync that an earlier message has started, so its causes need not lead to that append.
+func acknowledgedSend(q query, reply int) int {
+	r := &q.Events[reply]
+	arrived := q.lastEvent(-1, q.CausedBy(reply), func(e *event) bool {
+		sameLink := e.From == r.Node && e.Node == r.From
+		return isAppend(e) && sameLink && e.Number == r.Number
+	})
+	if arrived < 0 {
+		return -1
+	}
+	return q.CausedBy(arrived)
 }
 
 // members finds the entry of a node's wrong or previous configuration, if the node has since deleted or replaced it.

@@ -57,7 +57,7 @@ func (nobodyLeads) refuted(q query, v *Violation) bool {
 	}
 	return slices.ContainsFunc(slices.Compact(leaders), func(l leadership) bool {
 		return !slices.ContainsFunc(followers[:], func(period map[leadership][]raftdef.NodeID) bool {
-			return len(period[l]) == 0 || !q.majority(append(period[l], l.node), v.at)
+			return len(period[l]) == 0 || !q.majority(l.node, append(period[l], l.node), v.at)
 		})
 	})
 }
@@ -195,7 +195,7 @@ func acknowledgedBy(q query, leader *recording.State, at int) (index raftdef.Ind
 					holders = append(holders, raftdef.NodeID(id))
 				}
 			}
-			if end > index && q.majority(holders, at) {
+			if end > index && q.majority(leader.ID, holders, at) {
 				index, reply = end, t
 			}
 		}

@@ -126,7 +126,13 @@ func (s quorum) refuted(q query, v *Violation) bool {
 	if s.replies.until > 0 {
 		at = s.replies.until
 	}
-	return len(q.Traffic) > 0 && s.reached != (len(nodes) > 1 && q.majority(nodes, at))
+	if len(q.Traffic) == 0 {
+		return false
+	}
+	if s.reached {
+		return len(nodes) == 1 || !q.majority(s.replies.to, nodes, at)
+	}
+	return len(nodes) > 1 && !q.minority(s.replies.to, nodes, at)
 }
 
 // lostElection returns the fact that a candidate did not receive a majority's votes while it was in its term.

@@ -132,7 +132,7 @@ func findOnset(q query, v *Violation) *Onset {
 
 // absentVoters returns the voters that have run, and are down or paused at an event.
 func absentVoters(q query, at int) (ids []raftdef.NodeID) {
-	voters := slices.Concat(q.Voters(at)...)
+	voters := q.latestVoters(at)
 	for n := range q.Nodes {
 		if s := q.Nodes[n].At(at); !s.Runs() && slices.Contains(voters, s.ID) && q.lastBoot(s.ID, -1, at) >= 0 {
 			ids = append(ids, s.ID)

@@ -77,7 +77,7 @@ func Phases(r *recording.Run, o *Outage, id raftdef.NodeID) (phases []Phase) {
 		if s.Event < 0 {
 			continue
 		}
-		p := Phase{Down: !s.Up, Paused: s.Up && s.Paused, Isolated: s.Runs() && !q.reachesMajority(id, i)}
+		p := Phase{Down: !s.Up, Paused: s.Up && s.Paused, Isolated: s.Runs() && q.reach(id, i) == recording.Minority}
 		if s.Up && s.Role == raftdef.Leader {
 			p.Leads = s.Term
 		}
@@ -105,7 +105,10 @@ func (q query) turningPoints(o *Outage) []int {
 	points := append([]int{start}, q.MembershipChanges()...)
 	for _, t := range q.Nodes {
 		for k, s := range t.States {
-			if was := t.Before(k); was.Up != s.Up || was.Paused != s.Paused || was.Role != s.Role || wins(was, s) {
+			was := t.Before(k)
+			startsOrStops := was.Up != s.Up || was.Paused != s.Paused
+			changesRole := was.Role != s.Role || wins(was, s)
+			if startsOrStops || changesRole || was.ConfigurationIndex != s.ConfigurationIndex {
 				points = append(points, s.Event)
 			}
 		}

@@ -65,7 +65,7 @@ func withheldPreVotes(q query, first, at int) (withheld []int) {
 			withheld, sticky = append(withheld, i), append(sticky, e.Node)
 		}
 	}
-	if q.majority(granted, first) || !q.majority(slices.Concat(granted, sticky), first) {
+	if !q.minority(candidate, granted, first) || !q.majority(candidate, slices.Concat(granted, sticky), first) {
 		return nil
 	}
 	return withheld

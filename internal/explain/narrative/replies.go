@@ -119,7 +119,7 @@ func earlyReader(f *finder, v *Violation) Diagnosis {
 			holders = append(holders, t.From)
 		}
 	}
-	if f.majority(holders, answer) || s.Commit >= inherited {
+	if !f.minority(s.ID, holders, answer) || s.Commit >= inherited {
 		return Diagnosis{}
 	}
 	own := messages{kinds: appendReplies, to: s.ID, term: s.Term, reaching: inherited + 1, until: answer}

@@ -22,7 +22,7 @@ func whyIgnored(q query, i int) string {
 		return ""
 	}
 	voter, timeout := q.Nodes[e.Node-1].At(i), q.Scenario.Cluster.ElectionTimeout
-	if !voter.Runs() || voter.Term >= e.Term || !slices.Contains(slices.Concat(q.Voters(i)...), e.From) {
+	if !voter.Runs() || voter.Term >= e.Term || !slices.Contains(slices.Concat(q.VotersOf(e.Node, i)...), e.From) {
 		return ""
 	}
 	// A node that does not report each step may react later, so its next change must be slow, or its own campaign.
@@ -75,7 +75,7 @@ func ignoredRequests(q query, e *election, at int) []int {
 				ignored, votes = append(ignored, i), append(votes, r.Node)
 			}
 		}
-		if len(ignored) > 0 && q.majority(votes, c.Event) && !q.majority(q.supporters(&c, at), c.Event) {
+		if len(ignored) > 0 && q.majority(c.ID, votes, c.Event) && q.minority(c.ID, q.supporters(&c, at), c.Event) {
 			return ignored
 		}
 	}

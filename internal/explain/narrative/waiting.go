@@ -21,7 +21,7 @@ func waits(q query, v *Violation) (lines []string) {
 	timeout, at := v.Patience, v.at
 	var states []string
 	nodes := map[string][]raftdef.NodeID{}
-	unstarted := slices.Concat(q.Voters(at)...)
+	unstarted := q.latestVoters(at)
 	for n := range q.Nodes {
 		s := q.Nodes[n].At(at)
 		if s.Event < 0 {
@@ -86,7 +86,8 @@ func describeLog(s *state) string {
 // describeRole gives a node's role and term as the predicate of a sentence.
 func describeRole(q query, s *state, at int) string {
 	role := s.Role.String()
-	if s.Role == raftdef.Follower && slices.Contains(q.Learners(at), s.ID) {
+	promoted := slices.Contains(slices.Concat(q.VotersOf(s.ID, at)...), s.ID)
+	if s.Role == raftdef.Follower && slices.Contains(q.Learners(at), s.ID) && !promoted {
 		role = "learner"
 	}
 	return fmt.Sprintf("is a %s in term %d", role, s.Term)
@@ -113,8 +114,10 @@ func activityOf(q query, s *recording.State, at int) string {
 	leader := q.leader(at)
 	unled := s.Role != raftdef.Leader && (leader == raftdef.None || q.Nodes[leader-1].At(at).Term < s.Term)
 	switch {
-	case s.Role == raftdef.Candidate && s.Vote == s.ID && q.majority(q.supporters(s, at), at):
+	case s.Role == raftdef.Candidate && s.Vote == s.ID && q.majority(s.ID, q.supporters(s, at), at):
 		return text + "; " + words.List(q.supporters(s, at)) + " voted for it, which is a majority"
+	case s.Role == raftdef.Candidate && s.Vote == s.ID && !q.minority(s.ID, q.supporters(s, at), at):
+		return text + "; " + words.List(q.supporters(s, at)) + " voted for it"
 	case s.Role == raftdef.Candidate && s.Vote == s.ID && len(q.supporters(s, at)) == 1:
 		return text + " and waits for a majority of votes; it has only its own"
 	case s.Role == raftdef.Candidate && s.Vote == s.ID:
@@ -131,7 +134,7 @@ func activityOf(q query, s *recording.State, at int) string {
 			return fmt.Sprintf("%s and has announced commit index %d; a majority has acknowledged entry %d",
 				text, s.Commit, acknowledged)
 		}
-		if q.majority(holders(q, s, at), at) { // their acknowledgements may have arrived
+		if !q.minority(s.ID, holders(q, s, at), at) { // their acknowledgements may have arrived
 			return text + " and has not committed " + words.Entries(s.Commit+1, s.LastIndex)
 		}
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)

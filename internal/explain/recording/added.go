@@ -26,6 +26,10 @@ func (r *Recorder) adds(n *observe.Node, from raftdef.Index) {
 		switch {
 		case entry.Kind == raftdef.EntryConfiguration && n.Seen.ConfigurationIndex == entry.Index && n.Configuration() != nil:
 			what = fmt.Sprintf("entry %d sets the membership to %v", entry.Index, n.Configuration())
+			before := r.Nodes[n.ID-1].membershipAt(r.main - 1).config
+			if before == nil || !sameVoters(before, n.Configuration()) {
+				r.voterChanges = append(r.voterChanges, r.main)
+			}
 		case entry.Kind == raftdef.EntryCommand:
 			if c, err := kv.Decode(entry.Data); err == nil && c.Request.Op == kv.Expire {
 				e.Expires = true

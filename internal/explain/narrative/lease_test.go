@@ -1,0 +1,42 @@
+package narrative_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft/raftdef"
+)
+
+// n2 acknowledges the first append after a sync that the vote request has started, and after a second append arrived.
+func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
+	leads := []raftdef.Status{{ID: 1, Role: raftdef.Leader, Term: 1}}
+	r := recorded(
+		happens{kind: recording.ElectionTimer, node: 1, text: "n1 campaigns"},
+		happens{kind: recording.AskVote, node: 2, from: 1, cause: 1, text: "n2 is asked"},
+		happens{kind: recording.Vote, node: 1, from: 3, cause: 1, text: "n1 wins", now: leads},
+		happens{kind: recording.Entries, node: 2, from: 1, cause: 3, number: 1, text: "n2 gets round 1"},
+		happens{kind: recording.Timer, node: 1, text: "n1 sends round 2"},
+		happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 5, number: 2, text: "n2 gets round 2"},
+		happens{kind: recording.Sync, node: 2, cause: 2, text: "n2 completes a sync"},
+		happens{kind: recording.Reply, node: 1, from: 2, cause: 7, number: 1, text: "n1 hears from n2"},
+		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
+	)
+	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
+	r.Scenario = &script.Scenario{Cluster: script.Cluster{Lease: 4 * time.Millisecond}}
+	kind := failure.LeaseReadUngranted
+	x := narrative.Explain(r, &narrative.Violation{
+		Property: kind.Check, Code: kind.Code, Event: 9, Fields: failure.Fields{Node: 1, Term: 1},
+	})
+	notes := map[uint64][]string{}
+	for _, step := range x.Steps {
+		notes[step.Event] = step.Notes
+	}
+	require.Contains(t, notes[3], "this is n1's last message that a majority acknowledges")
+	require.Contains(t, notes[9], "n1 sent its last majority-acknowledged message 6ms earlier, and the lease is 4ms")
+}
