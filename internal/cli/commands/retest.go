@@ -212,7 +212,7 @@ func (f *retestFlags) print(
 		s.Printf("  a minimal file from shrink fails more often, and needs fewer runs\n")
 	}
 	if r.Outdated != "" && saved.Runs != nil {
-		s.Printf("  restore the scenario, or run your scenarios again to accept the change\n")
+		s.Printf("  %s\n", s.InProse("restore the scenario, or accept the change with raftsim run; go test does not"))
 	}
 	if next.Verb != "" {
 		s.Printf("  next: %s\n", s.ForUser(next))

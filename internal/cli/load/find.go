@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/engine/verdict"
@@ -155,6 +156,9 @@ func (r *Run) ReportLoss(s console.Streams, res *scenarios.Result, m *mutant.Fla
 	case res.Property == scenarios.ExpectedViolation:
 		s.Sayf("the recorded violation of %s no longer shows with seed %d; other seeds may show it\n",
 			r.File.Scenario.Violates(), r.Seed)
+		if res.NotReproduced() && r.File.Source != nil {
+			s.Sayf("  %s\n", triage.AfterFix(r.File.Scenario))
+		}
 	case r.required && res.Property == "":
 		s.Sayf("the trace records no violation, and its run has changed\n")
 	default:
