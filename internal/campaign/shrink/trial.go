@@ -8,7 +8,8 @@ type trial struct {
 	control, limit uint64
 }
 
-// controlFailures is the number of failures that a control needs, if its limit allows that many.
+// controlFailures is the number of failures that a control needs, if its limit allows that many. Any removal
+// changes the timing and upsets a rare coincidence, so with fewer, a bystander would often seem to be the cause.
 const controlFailures = 4
 
 // newTrial runs the control with up to limit seeds. fails reports whether the whole scenario has the failure.
