@@ -1,9 +1,11 @@
 package compose
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -45,4 +47,15 @@ networks: {back: {name: raftnet}}`)
 	require.Subset(t, second, []string{"b.raftnet", "second.raftnet", "peer.shop_default"})
 	require.NotContains(t, second, "peer.raftnet")
 	derive(t, p, "a", "b")
+}
+
+func TestNetworkMayHaveAnyName(t *testing.T) {
+	for _, name := range []string{"Raft Network", "net/raft", "réseau", "{ip}", strings.Repeat("n", 253)} {
+		inProject(t, "compose.yaml", fmt.Sprintf(`
+services: {a: {image: app}, b: {image: app}}
+networks: {default: {name: %q}}`, name))
+		p := mustLoad(t, Options{})
+		require.Equal(t, []string{"a", "shop-a-1", "shop_a_1"}, p.aliases(p.container("a")), name)
+		derive(t, p, "a", "b")
+	}
 }

@@ -282,3 +282,6 @@ func (v validator) hostNames(l *Layout) []string {
 	}
 	return names
 }
+
+// IsHostName reports whether a server file accepts a name for a host.
+func IsHostName(name string) bool { return validHostname.MatchString(name) }
