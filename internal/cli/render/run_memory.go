@@ -89,6 +89,15 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) []*retest.Fin
 	return found
 }
 
+// announceMeasurement explains the silence that follows the verdict outside a terminal, where [Measure] shows no
+// progress.
+func announceMeasurement(s console.Streams, found []*retest.Finding) {
+	if len(found) > 0 && !s.Live && !s.Still {
+		s.Sayf("after the verdict, further runs measure how often each failure occurs; "+
+			"to skip them, interrupt then, or save no result with %s=off\n", recall.Variable)
+	}
+}
+
 // Measure adds to saved findings how often each occurs. A command calls it last, so that it delays no output, and an
 // interrupt loses only the measurement.
 func Measure(ctx context.Context, s console.Streams, found []*retest.Finding, o scenarios.Options) {
