@@ -42,6 +42,12 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 		_, err := project.Open(commandFile(t, `[/usr/bin/python3, -S, -c, "leads = False\nwhile not leads: pass"]`))
 		require.Regexp(t, `n1: python3\S* spins in a loop.*\n.* was at File "<string>", line 2`, err.Error())
 	})
+	t.Run("an empty loop in Go", func(t *testing.T) {
+		_, err := project.Open(build(t, "talker")(talkerFile), "-spin")
+		require.ErrorContains(t, err, "talker cannot be simulated")
+		require.ErrorContains(t, err, "does not support a program that spins")
+		require.Regexp(t, `spins in a loop .*, in main\.\w+ \(\S*talker/main\.go:\d+\)`, err.Error())
+	})
 	t.Run("the progress line and an interruption name the phase and the node", func(t *testing.T) {
 		meter, progress := new(activity.Meter), make(chan string)
 		ctx, cancel := context.WithCancel(activity.With(t.Context(), meter))

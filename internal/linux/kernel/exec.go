@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -94,6 +95,15 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 		if program.Loader, err = executableFile(loader); err != nil {
 			return nil, err
 		}
+	}
+	program.Reopen = func(use func(*os.File)) {
+		if n.Open() != nil {
+			return
+		}
+		if file, err := executableFile(n); err == nil {
+			use(file)
+		}
+		h.fail(n.Release())
 	}
 	program.Random = [16]byte(h.randomBytes(16))
 	program.TLSSecret, program.Observer = h.config.TLSSecret, p.observer(n.Path())

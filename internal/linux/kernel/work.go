@@ -94,8 +94,8 @@ func (t *thread) charge(call uint64, work int64) {
 	}
 	elapsed := (h.now - m.start).Round(time.Millisecond)
 	if call == spinning && m.byCall[spinning] > m.total/2 {
-		h.fail(fmt.Errorf("%s: a thread has been in a spin loop at address %#x for %v, and no other thread ends it",
-			path.Base(t.exePath), t.tracee.Address(), elapsed))
+		h.fail(t.unsupportedSpin(fmt.Errorf("%s: a thread has been in a spin loop %s for %v, and no other thread ends it",
+			path.Base(t.exePath), t.tracee.SpinPlace(), elapsed)))
 		return
 	}
 	h.fail(fmt.Errorf("%s: %w: %d system calls in %v, mostly %s; the program seems to loop or retry without a delay",

@@ -3,9 +3,12 @@
 package kernel_test
 
 import (
+	"fmt"
 	"net/netip"
+	"os"
 	"os/exec"
 	"path"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,7 +53,7 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 		options kernel.Options
 		want    string
 	}{
-		"forever":  {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop at address"},
+		"forever":  {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop "},
 		"counting": {kernel.Options{SpinLimit: 200 * time.Millisecond}, "200ms of CPU time without a system call"},
 		"vectors":  {kernel.Options{SpinLimit: 200 * time.Millisecond, CallLimit: 2000}, "200ms of CPU time without"},
 		"waitfile": {kernel.Options{CallLimit: 32_000}, accessCall + `("ready") = ENOENT over`},
@@ -61,20 +64,33 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 			n := newWorld(t, 1, c.options).add(kernel.Config{})
 			n.start(kernel.Command{Args: []string{compile(t, "work"), name}})
 			n.world.sleep(10 * time.Second)
-			assert.ErrorContains(t, n.Err(), c.want)
+			require.ErrorContains(t, n.Err(), c.want)
+			assert.NotContains(t, n.Err().Error(), "Java")
 		})
 	}
 }
 
-func TestEndlessLoopInGoNamesItsFunction(t *testing.T) {
+func TestEndlessLoopInGoGetsItsLine(t *testing.T) {
 	out := t.TempDir()
 	build(t, "go", "build", "-o", out+"/go", "testdata/spin.go")
-	w := newWorld(t, 1, kernel.Options{SpinLimit: 200 * time.Millisecond})
-	n := w.add(kernel.Config{Mounts: map[string]string{"/out": out}})
-	n.start(kernel.Command{Args: []string{"/out/go", "drain"}})
-	n.world.sleep(10 * time.Second)
-	require.Error(t, n.Err())
-	assert.Regexp(t, `without a system call, in main\.drain \(.*spin\.go:\d+\)`, n.Err().Error())
+	text, err := os.ReadFile("testdata/spin.go")
+	require.NoError(t, err)
+	for _, c := range []struct {
+		loop, function, code string
+		options              kernel.Options
+	}{
+		{"drain", "main.drain", "select {", kernel.Options{SpinLimit: 200 * time.Millisecond}},
+		{"empty", "main.idle", "for { // the empty loop", kernel.Options{CallLimit: 2000}},
+	} {
+		n := newWorld(t, 1, c.options).add(kernel.Config{Mounts: map[string]string{"/out": out}})
+		n.start(kernel.Command{Args: []string{"/out/go", c.loop}})
+		n.world.sleep(10 * time.Second)
+		require.ErrorIs(t, n.Err(), kernel.ErrSpins)
+		before, _, _ := strings.Cut(string(text), c.code)
+		line := 1 + strings.Count(before, "\n")
+		assert.Regexp(t, fmt.Sprintf(`in %s \(\S*spin\.go:%d\)`, c.function, line), n.Err().Error())
+		assert.NotContains(t, n.Err().Error(), "Java")
+	}
 }
 
 func TestWorkWithinTheCallRateIsUnlimited(t *testing.T) {

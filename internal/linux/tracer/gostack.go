@@ -14,13 +14,17 @@ import (
 )
 
 // goCaller names the innermost function outside Go's runtime on the stack of a stopped thread, with its line. It
-// returns "" for a program that is not written in Go, or that a loader has started. It may advance the thread.
-func (t *Thread) goCaller() string {
+// returns "" for a program that is not written in Go. It may advance the thread.
+func (t *Thread) goCaller(program *os.File) string {
 	const maxFrames = 16
 	if t.goAnchor == 0 {
 		return ""
 	}
-	table := goSymbols(fmt.Sprintf("/proc/%d/exe", t.pid))
+	image, err := elf.NewFile(program)
+	if err != nil {
+		return ""
+	}
+	table := goTable(image, "")
 	if table == nil || table.LookupFunc(goAnchorFunction) == nil {
 		return ""
 	}
@@ -52,19 +56,6 @@ func (t *Thread) goCaller() string {
 func isGoRuntime(function string) bool {
 	return strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "internal/") ||
 		strings.HasPrefix(function, "sync.") || strings.HasPrefix(function, "sync/")
-}
-
-// goSymbols returns the table that a Go program keeps for stack traces, or nil.
-func goSymbols(path string) *gosym.Table {
-	program, err := os.ReadFile(path)
-	if err != nil {
-		return nil
-	}
-	image, err := elf.NewFile(bytes.NewReader(program))
-	if err != nil {
-		return nil
-	}
-	return goTable(image, "")
 }
 
 // goTable decodes a Go program's table of functions. It returns nil if there is none, or if it lacks the needed name.

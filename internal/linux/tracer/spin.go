@@ -34,6 +34,7 @@ func (t *Thread) preemptSpin(limit int) int {
 		return 0
 	}
 	t.noteLive()
+	t.live.turn = states
 	// The point varies, because the loop may hold a lock in part of each turn, or be unable to take a signal there.
 	t.live.preemptions++
 	const goldenRatio = 0x9e3779b9

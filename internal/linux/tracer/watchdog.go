@@ -4,6 +4,7 @@ package tracer
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -13,6 +14,9 @@ import (
 
 // tickInterval is the CPU time between two checks of a process's limits.
 const tickInterval = 20 * time.Millisecond
+
+// ErrSpinLimit is wrapped by the error of a thread that has exceeded [Limits.Spin].
+var ErrSpinLimit = errors.New("CPU time without a system call")
 
 // startWatchdog arms a CPU-time timer that stops the process periodically. The process never sees the signal, so real
 // time can end a run but cannot change it. The ticks also prompt the search for spin loops.
@@ -40,7 +44,7 @@ func (tr *Tracer) TakeBusy() time.Duration {
 func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
-		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, %s", limits.Spin, t.describeSpin()))
+		t.fail(fmt.Errorf("a thread used %v of %w, %s", limits.Spin, ErrSpinLimit, t.traceSpin()))
 	}
 	var size, resident int64
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))
@@ -51,13 +55,4 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	if resident*int64(pageSize) > limits.Memory {
 		t.fail(fmt.Errorf("the process exceeded the memory limit of %d MiB", limits.Memory>>20))
 	}
-}
-
-// describeSpin says where a thread is in a loop that cannot be preempted, and what to do.
-func (t *Thread) describeSpin() string {
-	if caller := t.goCaller(); caller != "" {
-		return "in " + caller + "; a loop that waits must block, sleep or yield (a closed channel never blocks)"
-	}
-	return fmt.Sprintf("at address %#x; a spin loop that counts its turns must sleep or yield "+
-		"(in Java, they do without -Xint)", t.regs.IP)
 }

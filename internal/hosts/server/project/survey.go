@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/trial"
 	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
@@ -337,8 +338,11 @@ func (v *projectSurvey) stopped() error {
 		return v.trial.Failure()
 	}
 	name := v.names[f.Node-1]
-	advice := "if the cluster works without it, add --skip-services " + v.project.ServiceOf(name)
-	return v.fail(fmt.Errorf("%s: %w\n%s", name, errors.Unwrap(f.Err), advice), v.nodeCalled(name))
+	cause := fmt.Errorf("%s: %w", name, errors.Unwrap(f.Err))
+	if !errors.Is(cause, kernel.ErrSpins) { // the nodes are not known yet, and a node must not be skipped
+		cause = fmt.Errorf("%w\nif the cluster works without it, add --skip-services %s", cause, v.project.ServiceOf(name))
+	}
+	return v.fail(cause, v.nodeCalled(name))
 }
 
 // fail returns the error of the survey, with the last output of a container unless that is nil.

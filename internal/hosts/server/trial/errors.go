@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/linux/kernel"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -55,9 +56,14 @@ func (d *Trial) withLog(err error) *Error {
 	}
 }
 
-// Broken returns the error for a server that does not work as its file describes.
+// Broken returns the error for a server that does not work as its file describes. One that spins may work on a real
+// machine.
 func (d *Trial) Broken(cause error) error {
-	err := d.withLog(fmt.Errorf("%s does not work without faults: %w", d.file.Name.Text, cause))
+	verdict := "does not work without faults"
+	if errors.Is(cause, kernel.ErrSpins) {
+		verdict = "cannot be simulated"
+	}
+	err := d.withLog(fmt.Errorf("%s %s: %w", d.file.Name.Text, verdict, cause))
 	err.cause = cause
 	return err
 }
@@ -129,7 +135,7 @@ func (d *Trial) Failure() error {
 	case d.symptoms.loop != nil:
 		return d.Broken(d.symptoms.loop)
 	case d.watchdog.stuck:
-		return d.giveUp(d.watchdog.busiestNode(), errStuck)
+		return d.giveUp(d.watchdog.busiestNode(), d.watchdog.problem())
 	}
 	return d.Interrupted()
 }

@@ -132,6 +132,14 @@ func (w *watchdog) watch() {
 	w.stuck = calls >= silentCalls || used >= loopBudget && (w.repeats >= loopLines || w.busyHost() != nil)
 }
 
+// problem says why the watchdog has ended the trial.
+func (w *watchdog) problem() error {
+	if h := w.busyHost(); h != nil && h.Machine.BusyLoop.Spins {
+		return fmt.Errorf("%w; %w", errStuck, kernel.ErrSpins)
+	}
+	return errStuck
+}
+
 // busyHost returns a host on which a program busy-waits, or nil.
 func (w *watchdog) busyHost() *server.Host {
 	for _, h := range w.trial.cluster.Hosts() {

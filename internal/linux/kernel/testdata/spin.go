@@ -26,9 +26,19 @@ func drain() {
 	}
 }
 
+//go:noinline
+func idle() {
+	fmt.Println("started")
+	for { // the empty loop
+	}
+}
+
 func main() {
-	if len(os.Args) > 1 {
+	if len(os.Args) > 1 && os.Args[1] == "drain" {
 		drain()
+	}
+	if len(os.Args) > 1 {
+		idle()
 	}
 	runtime.GOMAXPROCS(4)
 	var turn atomic.Int32
