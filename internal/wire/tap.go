@@ -103,9 +103,10 @@ func (t *Tap) Failed(request *Message, text string) {
 // Skip is traffic between two nodes that may have been a Raft message.
 type Skip struct {
 	From, To raftdef.NodeID
-	// Clause describes it, and says how to have it decoded.
-	Clause string
-	// OnlyTimers is set if it can have been a heartbeat, but no vote, acknowledgement or part of a log.
+	// Reason names the method or the decoder, and says how to have the traffic decoded. Dismissal says how to declare
+	// that it is not Raft's. Neither names a node, so that runs agree on them.
+	Reason, Dismissal string
+	// OnlyTimers is set if it can have been a heartbeat or a pre-vote, but no vote, acknowledgement or part of a log.
 	OnlyTimers bool
 }
 

@@ -43,7 +43,7 @@ func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
 func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
 	for lost, want := range map[raftdef.MessageKind]scenarios.Verdict{0: scenarios.Pass, raftdef.MsgVoteReply: scenarios.Error} {
 		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, m *raftdef.Message) bool {
-			tap.Skipped(wire.Skip{From: m.From, To: m.To, Clause: "d.star began to return None"})
+			tap.Skipped(wire.Skip{From: m.From, To: m.To, Reason: "d.star began to return None"})
 			return m.Kind == lost
 		}))
 		require.Equal(t, want, r.Verdict, r.Line())
@@ -54,7 +54,7 @@ func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
 func TestSkippedTrafficOfOtherNodesCompletesNoMajority(t *testing.T) {
 	for receiver, want := range map[raftdef.NodeID]string{1: "error", 2: "election-safety/minority-leader"} {
 		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, _ *raftdef.Message) bool {
-			tap.Skipped(wire.Skip{From: 3, To: receiver, Clause: "d.star began to return None"})
+			tap.Skipped(wire.Skip{From: 3, To: receiver, Reason: "d.star began to return None"})
 			tap.Sent(&wire.Message{Kind: wire.Heartbeat, From: 1, To: 2, Has: wire.HasTerm, Term: 50})
 			return false
 		}))

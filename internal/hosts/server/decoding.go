@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"net/netip"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"raftsim/internal/hosts/server/tap"
+	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
 	"raftsim/raft/raftdef"
@@ -36,6 +38,7 @@ func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
 	options.Node = func(name string) raftdef.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
 	options.Route, options.Routes = s.groupRouter(), maps.Clone(s.found.ProtoRoutes)
+	options.ClientPaths = clientPaths(&s.file.Client)
 	options.DefersSnapshots = s.desc.generated != nil && s.desc.generated.defersSnapshots
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
@@ -46,6 +49,25 @@ func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 		OnSent:      func(m *wire.Message) { cluster().formation.sent(m) },
 		OnDelivered: func(m *wire.Message) { cluster().formation.delivered(m) },
 	}
+}
+
+// clientPaths returns [mapping.Options].ClientPaths. It leaves out a path that ends in a placeholder, such as /{key},
+// which would match Raft's own paths.
+func clientPaths(client *serverfile.Client) (patterns []string) {
+	operations := client.Operations()
+	for _, name := range serverfile.OperationNames() {
+		o := operations[name]
+		if o == nil || o.HTTP == nil || o.HTTP.URL == nil {
+			continue
+		}
+		url := o.HTTP.URL.ExpandEscaped(nil, func(string) string { return "*" })
+		url, _, _ = strings.Cut(url, "?")
+		_, url, _ = strings.Cut(url, "://")
+		if _, pattern, ok := strings.Cut(url, "/"); ok && !strings.Contains(path.Base(pattern), "*") {
+			patterns = append(patterns, "/"+pattern)
+		}
+	}
+	return patterns
 }
 
 // nodeNamed returns the node that a message means by a name or an address, or [raftdef.None].

@@ -1,10 +1,12 @@
 package server_test
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -58,16 +60,17 @@ func TestSeparateHeartbeats(t *testing.T) {
 		requireAllPass(t, idleCluster, scenarios.Options{Subject: under})
 	})
 	t.Run("an unknown method is named with a line that works, unless the nodes are silent", func(t *testing.T) {
-		o, line := open(t, file(talkerFile+talkerClient), "-beat=ping", "-on-write=halt"), ""
+		o, line := open(t, file(talkerFile+talkerClient), "-beat=ping"), ""
 		eachSeed(t, idleCluster, o, func(r scenarios.Result) {
 			requireVerdict(t, scenarios.Error, r)
-			require.Contains(t, r.Detail, "cannot classify: /ping {Term, ServerID}")
+			require.Contains(t, r.Detail, "cannot classify the message /ping {Term, ServerID}")
 			line = suggestion.FindStringSubmatch(r.Detail)[1]
 		})
 		requireAllPass(t, idleCluster, open(t, file(talkerFile+talkerClient+line), "-beat=ping"))
 
 		const halts = "duration: 4s\nclients: {count: 4, keys: 50, rate: 0/s}\ntimeline: [{at: 2s, burst: 8}]\n" +
 			"expect: [{liveness: {within: 3s}}]"
+		o = open(t, file(talkerFile+talkerClient), "-beat=ping", "-on-write=halt")
 		eachSeed(t, halts, o, func(r scenarios.Result) { require.Equal(t, "progress/no-campaign", r.ID, r.Line()) })
 	})
 }
@@ -111,6 +114,18 @@ func TestUnclassifiedMessagesInOtherSituations(t *testing.T) {
 		})
 		requireAllPass(t, manyKeys, open(t, file(talkerFile+talkerClient+line), "-gossip"))
 	})
+}
+
+// In a rotation, the node whose turn it is to be cut off is always the latest leader, as it can be with several groups.
+func TestStartupCheckEndsWhileLeadersRotate(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	text := strings.Replace(talkerFile, "election_timeout: 300ms..670ms\n", "", 1)
+	_, notes, err := project.OpenContext(ctx, build(t, "talker")(text), "-rotate")
+	require.NoError(t, err)
+	require.Contains(t, strings.Join(notes, "\n"), "assuming an election timeout")
 }
 
 func TestForwardingLoops(t *testing.T) {

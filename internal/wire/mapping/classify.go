@@ -16,6 +16,9 @@ func (m *Mapper) kindOfName(name string) wire.Kind {
 		return kind
 	}
 	kind = kindOfName(name)
+	if kind != 0 && requestOf(kind) == wire.Heartbeat && m.options.Fields[kindKeys[wire.Heartbeat]] == none {
+		kind = 0
+	}
 	for k, key := range kindKeys {
 		if matchesLabel(m.options.Fields[key], name) {
 			kind = wire.Kind(k)

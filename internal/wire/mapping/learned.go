@@ -33,7 +33,7 @@ func (o *observed) stored() *[]any {
 	return &[]any{
 		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
 		&o.raftpb, &o.exact, &o.grouped, &o.votesAfterEntries, &o.ownFields, &o.ownLabels, &o.entryPaths,
-		&o.unknownLabels, &o.guessed, &o.ownHeartbeat, &o.methods,
+		&o.unknownLabels, &o.guessed, &o.ownHeartbeat, &o.methods, &o.entryKeys,
 	}
 }
 

@@ -20,9 +20,13 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	}
 	groupName := m.groupIn(all)
 	request, id := m.findRequest(*link, r, all, groupName)
-	x := extraction{mapper: m, fields: all, kind: m.classify(r, all, label, named, request)}
-	x.label, x.named, x.scripted, x.response = label, named.IsReply(), r.Scripted, r.Reply
-	if x.kind == 0 && named == wire.Heartbeat && m.isLeadersHeartbeat(*link, &x) {
+	x := extraction{mapper: m, fields: all, label: label, named: named.IsReply(), scripted: r.Scripted, response: r.Reply}
+	// A reply to a decoded request is Raft's, whatever its method.
+	ruledOut := !r.Scripted && (request == nil || !r.Reply) && x.isClients(r, named)
+	if !ruledOut {
+		x.kind = m.classify(r, all, label, named, request)
+	}
+	if !ruledOut && x.kind == 0 && named == wire.Heartbeat && m.isLeadersHeartbeat(*link, &x) {
 		x.kind = named
 	}
 	message := x.message()
@@ -36,7 +40,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 		m.markSideFed(link.To)
 	case r.Scripted && named != 0 && x.kind == named && !named.IsReply():
 		m.failure = fmt.Errorf("the decoder's %s has no term; its fields are %s", label, strings.Join(all.paths(nil), ", "))
-	case len(all) > 0:
+	case len(all) > 0 && !ruledOut:
 		m.skipped(*link, &x)
 	}
 
@@ -336,6 +340,11 @@ func (x *extraction) noteEntry(entry fields) {
 		return
 	}
 	m.seen.entryPaths = entry.paths(m.seen.entryPaths)
+	for _, f := range entry {
+		if !slices.Contains(m.names[entryTerm], f.key) {
+			m.seen.entryKeys = appendNew(m.seen.entryKeys, f.key)
+		}
+	}
 	for _, r := range []role{entryTerm, entryIndex} {
 		m.seen.ownFields[r] = m.seen.ownFields[r] || m.hasOwn(entry, r)
 	}

@@ -75,7 +75,8 @@ var kindKeys = [wire.Kinds]string{
 	wire.TimeoutNow: "timeout_now",
 }
 
-// none, as a value in wire.fields, says that the messages lack the field.
+// none, as a value in wire.fields, says that the messages lack the field, or that no unclassified message is of the
+// kind.
 const none = "none"
 
 // Names of fields that have no role in Raft itself.

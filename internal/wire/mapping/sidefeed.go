@@ -13,7 +13,7 @@ import (
 // that is behind fetch the log with an RPC of its own. messages are those that the record was mapped to.
 func (m *Mapper) noteSideFeed(link Link, r *record.Record, messages []*wire.Message) {
 	isAppend := slices.ContainsFunc(messages, func(m *wire.Message) bool { return m.Kind == wire.Append })
-	if !isAppend && m.holdsEntries(r.Body, 3) {
+	if !isAppend && m.holdsEntries("", r.Body, 3) {
 		m.markSideFed(link.To)
 	}
 }
@@ -22,14 +22,27 @@ func (m *Mapper) markSideFed(node raftdef.NodeID) {
 	m.sideFed = lists.AppendNew(m.sideFed, node)
 }
 
-// holdsEntries reports whether a value has a list of objects with terms, within some levels of objects.
-func (m *Mapper) holdsEntries(v record.Value, depth int) bool {
+// holdsEntries reports whether the value of a field has a list of log entries, within some levels of objects. key is
+// the field's folded name.
+func (m *Mapper) holdsEntries(key string, v record.Value, depth int) bool {
 	if v.Kind == record.List && len(v.Fields) > 0 {
-		first := v.Fields[0].Value
-		return first.Kind == record.Object && slices.ContainsFunc(first.Fields, func(f record.Field) bool {
-			return slices.Contains(m.names[entryTerm], m.fold(f.Name))
+		return m.isEntry(key, v.Fields[0].Value)
+	}
+	return v.Kind == record.Object && depth > 0 && slices.ContainsFunc(v.Fields, func(f record.Field) bool {
+		return m.holdsEntries(m.fold(f.Name), f.Value, depth-1)
+	})
+}
+
+// isEntry reports whether an element of a list is a log entry. It needs a term, but gossip lists peers with their terms
+// too. So once entries have been decoded, it also needs another of their fields, or a list that is named like them.
+func (m *Mapper) isEntry(list string, element record.Value) bool {
+	has := func(names []string) bool {
+		return slices.ContainsFunc(element.Fields, func(f record.Field) bool {
+			return slices.Contains(names, m.fold(f.Name))
 		})
 	}
-	return v.Kind == record.Object && depth > 0 &&
-		slices.ContainsFunc(v.Fields, func(f record.Field) bool { return m.holdsEntries(f.Value, depth-1) })
+	if element.Kind != record.Object || !has(m.names[entryTerm]) {
+		return false
+	}
+	return len(m.seen.entryKeys) == 0 || has(m.seen.entryKeys) || slices.Contains(m.names[entries], list)
 }

@@ -39,6 +39,8 @@ type observed struct {
 	ownLabels [wire.Kinds]bool
 	// entryPaths lists the fields of entries, and unknownLabels the methods and types that were not recognized.
 	entryPaths, unknownLabels []string
+	// entryKeys lists the folded names of the entries' fields, apart from the term.
+	entryKeys []string
 	// guessed holds the names that [Mapper.guessFields] has adopted.
 	guessed [roles]string
 }
@@ -82,6 +84,16 @@ func (o *observed) known() bool { return o.builtIn() || o.exact }
 
 func (o *observed) hasMethod(method string) bool {
 	return method != "" && slices.ContainsFunc(o.kinds[:], func(k observedKind) bool { return k.label == method })
+}
+
+// carries reports whether a decoded message has had a method or type.
+func (o *observed) carries(label string) bool {
+	return o.hasMethod(label) || slices.Contains(o.methods, label)
+}
+
+// lacks reports whether no message of any of the kinds has been decoded.
+func (o *observed) lacks(kinds ...wire.Kind) bool {
+	return !slices.ContainsFunc(kinds, func(kind wire.Kind) bool { return o.kinds[kind].seen })
 }
 
 func (o *observed) message(protocol record.Protocol, m *wire.Message) {

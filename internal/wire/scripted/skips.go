@@ -45,9 +45,10 @@ func (k *skips) note(d *Decoder, s *stream, unit []byte, result starlark.Value, 
 	case k.messages < usualMessages:
 		k.usual = append(k.usual, kind)
 	case k.notify != nil:
-		k.notify(wire.Skip{From: s.from, To: s.to, Clause: fmt.Sprintf(
-			"%s began to return None for traffic from %v to %v on port %d; decode that message, or return [] if it is "+
-				"not Raft's", d.file, s.from, s.to, s.port)})
+		k.notify(wire.Skip{
+			From: s.from, To: s.to, Dismissal: "return [] if it is not Raft's",
+			Reason: fmt.Sprintf("%s began to return None for traffic on port %d; decode that message", d.file, s.port),
+		})
 	}
 }
 

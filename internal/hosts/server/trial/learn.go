@@ -80,7 +80,7 @@ func (u *Trial) fixProtocol() error {
 	}
 	decoded, checks := vocabulary.Describe(), describeChecks(dialect)
 	for _, line := range slices.Concat(vocabulary.Assumptions(), u.decoder.Unclassified()) {
-		decoded = slices.DeleteFunc(decoded, func(other string) bool { return other == line })
+		decoded = slices.DeleteFunc(decoded, func(other string) bool { return strings.HasPrefix(line, other) })
 		u.found.Notef("%s", line)
 	}
 	u.found.Summary = slices.Concat(decoded, u.found.Summary, checks)
