@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/engine/trace"
@@ -108,10 +109,15 @@ func stopLeader(d *situation.Tester) raftdef.NodeID {
 	if d.Await(from, bound, acts) == nil && d.World().Now() >= deadline && !d.Over() && d.ReadsMessages() {
 		// The progress check comes first, so that the bug has the same code as in other scenarios. It does not know that
 		// a leader which is only paused or isolated has stopped.
-		if !d.Allows(subject.FaultCrash) || d.CheckProgress() {
-			d.Fail(noFailover, failure.Fields{
-				Node: d.Others(leader)[0], Peer: leader, Bound: bound, Stall: failure.StallNoCampaign,
-			})
+		f := failure.Fields{Node: d.Others(leader)[0], Peer: leader, Bound: bound, Stall: failure.StallNoCampaign}
+		continues := true
+		if d.Allows(subject.FaultCrash) {
+			continues = d.CheckProgress()
+		} else if observe.Uncertain(d.Watch(), noFailover, f) { // only a client can show the failure
+			continues = d.RequireProgress(d.Others(leader))
+		}
+		if continues {
+			d.Fail(noFailover, f)
 		}
 	}
 	if serves(d, nodeset.Without(d.Voters(), leader)) {
