@@ -242,7 +242,7 @@ func (a *Account) ExemptionGaps() (all Gaps) {
 		if i := slices.IndexFunc(caveats, func(known failure.Caveat) bool { return known.Name == c.Name }); i >= 0 {
 			reason = caveats[i].Effect
 		}
-		g := NewGap(ExemptionGap, c.Name, reason, "").counted(c.Runs(), a.Runs)
+		g := NewGap(ExemptionGap, c.Name, reason, c.Remedy).counted(c.Runs(), a.Runs)
 		g.HiddenBy = Requested.If(failure.Requested(c.Name))
 		all = append(all, g)
 	}

@@ -76,10 +76,8 @@ func (g Gap) String() string {
 		return g.Reason
 	case g.Kind == MeasurementGap:
 		return "measured: " + g.Reason
-	case g.Kind == ExemptionGap && g.Runs == 1:
-		return fmt.Sprintf("this run %s (%s)", g.Reason, g.Name)
 	case g.Kind == ExemptionGap:
-		return fmt.Sprintf("%d of %d runs %s (%s)", g.Missed, g.Runs, g.Reason, g.Name)
+		return g.describeExemption()
 	case g.Failed:
 		label += g.inFailedRuns()
 	case g.Kind == StepGap && g.Missed < g.Runs:
@@ -93,6 +91,17 @@ func (g Gap) String() string {
 		return label + ": " + withStep(g.Name, g.Remedy)
 	}
 	return label + ": " + g.Name + ": " + withStep(g.Reason, g.Remedy)
+}
+
+func (g Gap) describeExemption() string {
+	text := fmt.Sprintf("%d of %d runs %s (%s)", g.Missed, g.Runs, g.Reason, g.Name)
+	if g.Runs == 1 {
+		text = fmt.Sprintf("this run %s (%s)", g.Reason, g.Name)
+	}
+	if g.Remedy != "" {
+		text += ": " + g.Remedy
+	}
+	return text
 }
 
 // counted returns the gap with the number of runs that had it.

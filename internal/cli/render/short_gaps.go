@@ -109,14 +109,16 @@ func (g gapLine) print(s console.Streams, m *mutant.Flag) {
 	}
 }
 
-// printLimits names each exemption. It describes the most frequent, and a few that may hide a bug in any run: guesses
-// about the subject, and exemptions that every run has had.
+// printLimits names each exemption. It describes those with a remedy, the most frequent, and a few that may hide a bug
+// in any run: guesses about the subject, and exemptions that every run has had.
 func printLimits(s console.Streams, exemptions triage.Gaps) {
 	slices.SortStableFunc(exemptions, func(a, b triage.Gap) int { return cmp.Compare(b.Missed, a.Missed) })
 	var described, named []string
 	for i, g := range exemptions {
 		guess := slices.ContainsFunc(failure.Exemptions(), func(c failure.Caveat) bool { return c.Name == g.Name })
-		if len(described) < maxLimits && (i == 0 || guess || g.Missed == g.Runs || len(exemptions) == 2) {
+		isFrequent := i == 0 || len(exemptions) == 2
+		mayHideBug := guess || g.Missed == g.Runs
+		if g.Remedy != "" || (len(described) < maxLimits && (isFrequent || mayHideBug)) {
 			described = append(described, g.String())
 		} else {
 			named = append(named, fmt.Sprintf("%s in %d", g.Name, g.Missed))

@@ -94,7 +94,9 @@ func (c *Count) add(o *Obligation, seed, run uint64) {
 func (c *Count) takeExample(o *Obligation, seed uint64, first bool) {
 	need := max(c.Need, o.Need)
 	worse := o.Ended && !c.Ended || o.OffBy > c.OffBy
-	if first || worse || c.Missed == 0 && (o.State == NotShown || o.Reason != "" && c.Reason == "") {
+	explains := o.State == NotShown || (o.Reason != "" && c.Reason == "")
+	advises := o.Kind == Exemption && o.Remedy != "" && c.Remedy == ""
+	if first || worse || advises || (c.Missed == 0 && explains) {
 		c.Obligation, c.Seed = *o, seed
 	}
 	c.Need = need
