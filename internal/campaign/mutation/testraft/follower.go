@@ -47,6 +47,7 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		n.saveTerm()
 	}
 	n.follow(request.Term)
+	n.leaderID = request.LeaderID
 	if appendRace.on {
 		n.relock()
 	}

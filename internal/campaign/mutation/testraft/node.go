@@ -43,6 +43,7 @@ type node struct {
 	deadline   time.Time     // of the election timer
 	timeout    time.Duration // the latest that was drawn
 	leaderSeen time.Time
+	leaderID   string // the sender of the latest append that was not outdated
 
 	votes    int             // granted in the current election
 	answered map[string]bool // peers that have replied in the current election
@@ -111,6 +112,9 @@ func start(c config) (*node, error) {
 	n.resetTimer()
 	if pollsDeadline.on {
 		go n.pollDeadline()
+	}
+	if pings.on || gossips.on {
+		n.spawn(n.checkPeers)
 	}
 	if founderLeads.on && n.id == "n1" && n.term == 0 && n.votedFor == "" {
 		n.votedFor = n.id // it must not lead this term again after a restart

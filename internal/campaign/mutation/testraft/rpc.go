@@ -54,6 +54,7 @@ func (n *node) routes() http.Handler {
 	mux.HandleFunc("PUT /kv/{key}", n.put)
 	mux.HandleFunc("GET /kv/{key}", n.get)
 	mux.Handle("POST /admin/compact", n.administer(n.onSnapshotRequest))
+	n.addHarmlessRoutes(mux)
 	if n.dynamic {
 		mux.Handle("POST "+timeoutNowPath, serve(n, n.onTimeoutNow))
 		mux.Handle("POST /members/{standing}/{address}", n.administer(n.changeMember))
