@@ -195,7 +195,7 @@ func misfit(f *finder, i int) bool {
 	return true
 }
 
-// lease adds the last message of a leader that a majority acknowledged, and the clock faults in force.
+// lease adds the start of a leader's last round that a majority acknowledged, and the clock faults in force.
 func lease(f *finder, v *Violation) Diagnosis {
 	id := v.Fields.Node
 	heard, first := []raftdef.NodeID{id}, v.at
@@ -216,8 +216,8 @@ func lease(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	f.add(first, cause)
-	f.note(first, fmt.Sprintf("this is %v's last message that a majority acknowledges", id))
-	age := fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
+	f.note(first, fmt.Sprintf("here %v begins the last round of messages that a majority acknowledges", id))
+	age := fmt.Sprintf("%v began its last majority-acknowledged round %v earlier",
 		id, (f.Events[v.at].At - f.Events[first].At).Round(100*time.Microsecond))
 	if f.Scenario != nil && f.Scenario.Cluster.Lease > 0 {
 		age += fmt.Sprintf(", and the lease is %v", f.Scenario.Cluster.Lease)
@@ -231,18 +231,24 @@ func lease(f *finder, v *Violation) Diagnosis {
 	return Diagnosis{}
 }
 
-// acknowledgedSend returns the event that sent the append which a reply acknowledges, or -1. A reply may leave after a
-// sync that an earlier message has started, so its causes need not lead to that append.
-func acknowledgedSend(q query, reply int) int {
+// acknowledgedSend returns the event that sent the append which a reply acknowledges, or -1. If appends have rounds,
+// that is the first of its round, from which a lease counts. A reply may leave after a sync that an earlier message has
+// started, so its causes need not lead to that append.
+func acknowledgedSend(q query, reply int) (sent int) {
 	r := &q.Events[reply]
-	arrived := q.lastEvent(-1, q.CausedBy(reply), func(e *event) bool {
+	sent = -1
+	for i := q.CausedBy(reply); i >= 0; i-- {
+		e := &q.Events[i]
 		sameLink := e.From == r.Node && e.Node == r.From
-		return isAppend(e) && sameLink && e.Number == r.Number
-	})
-	if arrived < 0 {
-		return -1
+		if !isAppend(e) || !sameLink || e.Term != r.Term || e.Number != r.Number {
+			continue
+		}
+		sent = q.CausedBy(i)
+		if r.Number == 0 {
+			break
+		}
 	}
-	return q.CausedBy(arrived)
+	return sent
 }
 
 // members finds the entry of a node's wrong or previous configuration, if the node has since deleted or replaced it.

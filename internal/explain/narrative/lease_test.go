@@ -13,7 +13,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// n2 acknowledges the first append after a sync that the vote request has started, and after a second append arrived.
+// n2 acknowledges the first round after a sync that the vote request has started, and after the second one arrived.
 func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
 	leads := []raftdef.Status{{ID: 1, Role: raftdef.Leader, Term: 1}}
 	r := recorded(
@@ -21,22 +21,24 @@ func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
 		happens{kind: recording.AskVote, node: 2, from: 1, cause: 1, text: "n2 is asked"},
 		happens{kind: recording.Vote, node: 1, from: 3, cause: 1, text: "n1 wins", now: leads},
 		happens{kind: recording.Entries, node: 2, from: 1, cause: 3, number: 1, text: "n2 gets round 1"},
+		happens{kind: recording.Request, node: 1, text: "n1 sends more of round 1"},
+		happens{kind: recording.Entries, node: 2, from: 1, cause: 5, number: 1, text: "n2 gets more of round 1"},
 		happens{kind: recording.Timer, node: 1, text: "n1 sends round 2"},
-		happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 5, number: 2, text: "n2 gets round 2"},
+		happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 7, number: 2, text: "n2 gets round 2"},
 		happens{kind: recording.Sync, node: 2, cause: 2, text: "n2 completes a sync"},
-		happens{kind: recording.Reply, node: 1, from: 2, cause: 7, number: 1, text: "n1 hears from n2"},
+		happens{kind: recording.Reply, node: 1, from: 2, cause: 9, number: 1, text: "n1 hears from n2"},
 		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
 	)
 	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
 	r.Scenario = &script.Scenario{Cluster: script.Cluster{Lease: 4 * time.Millisecond}}
 	kind := failure.LeaseReadUngranted
 	x := narrative.Explain(r, &narrative.Violation{
-		Property: kind.Check, Code: kind.Code, Event: 9, Fields: failure.Fields{Node: 1, Term: 1},
+		Property: kind.Check, Code: kind.Code, Event: 11, Fields: failure.Fields{Node: 1, Term: 1},
 	})
 	notes := map[uint64][]string{}
 	for _, step := range x.Steps {
 		notes[step.Event] = step.Notes
 	}
-	require.Contains(t, notes[3], "this is n1's last message that a majority acknowledges")
-	require.Contains(t, notes[9], "n1 sent its last majority-acknowledged message 6ms earlier, and the lease is 4ms")
+	require.Contains(t, notes[3], "here n1 begins the last round of messages that a majority acknowledges")
+	require.Contains(t, notes[11], "n1 began its last majority-acknowledged round 8ms earlier, and the lease is 4ms")
 }
