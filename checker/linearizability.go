@@ -172,6 +172,7 @@ func (w *work) check(budget int, order orderFunc) Outcome {
 		budget = DefaultBudget
 	}
 	h, out := w.history, Outcome{Verdict: VerdictLinearizable, Tier: TierWitness}
+	out.labels = h.notation()
 	if len(h.records.packed) > 0 {
 		w.checkLong(h, budget, order, longLimits{window: 1 << 13, batch: 1 << 18}, out.merge)
 		return out

@@ -56,8 +56,12 @@ func newView(items []item, start string) view {
 }
 
 // WritePicture writes a self-contained HTML page. It opens on the [Culprit] and the operations around it, followed by
-// porcupine's view of the longest valid orders. It returns an error if the history is linearizable.
+// porcupine's view of the longest valid orders. It returns an error if there is nothing to draw, as for a linearizable
+// history.
 func (o Outcome) WritePicture(w io.Writer) error {
+	if len(o.view.items) == 0 && o.Verdict == VerdictInconclusive {
+		return errors.New("checker: this inconclusive outcome has no operations to draw; raise the budget")
+	}
 	if len(o.view.items) == 0 {
 		return errors.New("checker: a linearizable history has no violation to draw")
 	}

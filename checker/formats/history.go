@@ -33,6 +33,8 @@ type History struct {
 	nilAsAbsent *checker.History
 	// byRevision is an etcd report with revisions in place of times. It must be linearizable too.
 	byRevision *checker.History
+	// versions is set for Jepsen's registers with [version value].
+	versions *versionedRegisters
 	// alternatives and premises record the choices that the file leaves open. namedLocks is the alternative in which the
 	// values of lock operations name the locks, or nil.
 	alternatives []alternative
@@ -54,11 +56,11 @@ func (h *History) note(n int, noun, text string) {
 // Failing that, it prefers an inconclusive outcome, and then the latest violation.
 func (h *History) Check(budget int) (out checker.Outcome, initial string) {
 	if len(h.Initial) == 0 {
-		return h.check(budget), ""
+		return h.check("", budget), ""
 	}
 	for i, v := range h.Initial {
 		h.Begin(h.encode(v))
-		found := h.check(budget)
+		found := h.check(h.encode(v), budget)
 		if found.Verdict == checker.VerdictLinearizable {
 			return found, v
 		}
@@ -77,8 +79,14 @@ func getsFurther(a, b checker.Outcome) bool {
 	return a.Verdict == checker.VerdictInconclusive || a.To > b.To
 }
 
-func (h *History) check(budget int) checker.Outcome {
+// check checks every view of the history. initial is the encoded value with which it begins.
+func (h *History) check(initial string, budget int) checker.Outcome {
 	out := checker.Linearizable(h.History, budget)
+	if h.versions != nil && out.Verdict != checker.VerdictNotLinearizable {
+		if second := h.versions.check(initial == "", budget); second.Verdict != checker.VerdictLinearizable {
+			return second
+		}
+	}
 	if h.byRevision != nil && out.Verdict != checker.VerdictNotLinearizable {
 		if second := checker.Linearizable(h.byRevision, budget); second.Verdict != checker.VerdictLinearizable {
 			return second
@@ -107,9 +115,9 @@ func (h *History) Assumptions(out checker.Outcome, initial string, budget int) (
 	if open && initial != "" && out.Verdict != checker.VerdictNotLinearizable {
 		assumptions = append(assumptions, fmt.Sprintf("the initial value is %s; set it with --initial", initial))
 	}
-	if c := out.Culprit(); open && c != nil {
+	if c := out.Culprit(); open && c != nil && !strings.HasPrefix(c.Operation.Result.Value, versionMark) {
 		h.Begin(c.Operation.Result.Value)
-		if h.check(budget).Verdict == checker.VerdictLinearizable {
+		if h.check(c.Operation.Result.Value, budget).Verdict == checker.VerdictLinearizable {
 			assumptions = append(assumptions, fmt.Sprintf("the initial value is %s; passes with --initial %s",
 				h.codec.format(h.encode(initial)), shellWord(c.Value)))
 		}

@@ -19,6 +19,8 @@ type event struct {
 	// key is the :key field of porcupine's test files, or nil.
 	key   *edn.Value
 	value edn.Value
+	// version is the version that came with the value, or nil.
+	version *int64
 }
 
 // eventLog collects the client events of a file.

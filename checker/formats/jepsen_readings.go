@@ -36,7 +36,8 @@ type ambiguities struct {
 // addAlternatives builds the other readings that the events allow. A reading in which they are invalid is left out.
 func (j *jepsenHistory) addAlternatives(h *History, chosen LockValue) {
 	add := func(choice string, change func(*reading)) *History {
-		other := jepsenHistory{eventLog: eventLog{events: j.events}, dialect: j.dialect, reading: j.reading}
+		events := eventLog{events: j.events, versioned: j.versioned}
+		other := jepsenHistory{eventLog: events, dialect: j.dialect, reading: j.reading}
 		change(&other.reading)
 		if other.interpret() != nil {
 			return nil

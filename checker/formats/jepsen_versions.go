@@ -2,7 +2,9 @@ package formats
 
 import (
 	"slices"
+	"strconv"
 
+	"raftsim/checker"
 	"raftsim/checker/formats/edn"
 	"raftsim/raft/kv"
 )
@@ -42,8 +44,8 @@ func hasVersions(events []event, keyed bool) bool {
 	}) && proven
 }
 
-// dropVersions replaces each [version value] by its value, if the history is of that workload.
-func (j *jepsenHistory) dropVersions() {
+// splitVersions moves the version of each [version value] into its event, if the history is of that workload.
+func (j *jepsenHistory) splitVersions() {
 	keyed := hasVersions(j.events, true)
 	if !keyed && !hasVersions(j.events, false) {
 		return
@@ -54,11 +56,52 @@ func (j *jepsenHistory) dropVersions() {
 		if part == nil || part.Kind == edn.Nil {
 			continue
 		}
-		if _, value, ok := pair(part); ok {
+		if version, value, ok := pair(part); ok {
+			e.version = parseVersion(version)
 			*part = *value
 			j.versioned++
 		} else if e.kind == "ok" {
 			j.errorf(e.line, "this %s has %s, want [version value] as in the invocations", e.f, short(part))
 		}
 	}
+}
+
+// parseVersion returns nil for anything but an integer.
+func parseVersion(v *edn.Value) *int64 {
+	const bits = 63 // so that the previous version does not overflow
+	version, err := strconv.ParseInt(edn.Whole(v.Text), 10, bits)
+	if err != nil || v.Kind != edn.Number {
+		return nil
+	}
+	return &version
+}
+
+// addVersions gives a history the operations with their versions.
+func (j *jepsenHistory) addVersions(h *History) {
+	clients, keyName := &clientNames{ids: map[string]uint64{}}, j.keyNames()
+	h.versions = &versionedRegisters{
+		keys: map[string][]versionedOp{}, labels: checker.Labels{Client: clients.name, Value: j.codec.format},
+	}
+	unversioned := 0
+	for i := range j.ops {
+		o, key := &j.ops[i], ""
+		if o.key != nil {
+			key = keyName(o.key)
+		}
+		v := versionedOp{client: clients.id(o.process), op: operationOf(o.f), call: o.call, ret: o.ret, line: o.line}
+		if v.op == kv.CAS {
+			v.expect, v.value = j.encode(&o.value.Items[0]), j.encode(&o.value.Items[1])
+		} else {
+			v.value = j.encode(&o.value)
+		}
+		if o.version != nil {
+			v.version, v.returned = *o.version, true
+		} else if o.kind == "ok" && !o.readsNil() {
+			unversioned++
+		}
+		if v.returned || v.op != kv.Get {
+			h.versions.keys[key] = append(h.versions.keys[key], v)
+		}
+	}
+	h.note(unversioned, "operation", "completed without a version: only the values are checked")
 }

@@ -8,7 +8,6 @@ import (
 )
 
 func TestVersionedRegisters(t *testing.T) {
-	const note = `events with \[version value\]: the values are checked, but not the versions`
 	for _, form := range []string{"[7 %s]", "%s"} {
 		versioned := func(f, invoked, returned string) string {
 			return op(0, f, fmt.Sprintf(form, invoked), fmt.Sprintf(form, returned))
@@ -16,9 +15,9 @@ func TestVersionedRegisters(t *testing.T) {
 		read := func(returned string) string { return versioned("read", "[nil nil]", returned) }
 		write, cas := versioned("write", "[nil 3]", "[1 3]"), versioned("cas", "[nil [3 4]]", "[2 [3 4]]")
 		for text, want := range map[string]string{
-			read("[nil nil]") + write + read("[1 3]") + cas + read("[2 4]"): `^linearizable \|.*` + note,
-			write + cas:                 `^linearizable \| 4 ` + note + `$`,
-			write + cas + read("[1 3]"): `client 0 read 3 \(line 6\), expected 4 \| 6 ` + note,
+			read("[nil nil]") + write + read("[1 3]") + cas + read("[2 4]"): `^linearizable \| 1 read of nil not checked`,
+			write + cas:                 `^linearizable$`,
+			write + cas + read("[1 3]"): `client 0 read 3 \(line 6\), expected 4$`,
 			write + cas + cas:           `client 0's cas from 3 to 4 succeeded`,
 			read("[1 0]"):               `client 0 read 0 \(line 2\), expected nil`,
 			write + read("3"):           `^line 4: this read has 3, want \[version value\]`,
