@@ -2,6 +2,7 @@ package main
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -212,6 +213,37 @@ func TestTicksExplainNoLoop(t *testing.T) {
 	c.run(t, func(r scenarios.Result) {
 		require.Equal(t, "progress/message-storm", r.ID, r.Line())
 		require.Contains(t, r.Detail, "keeps retrying")
+	})
+}
+
+// rapid makes the ticks, and with them the heartbeats, 33 times as frequent as the cluster's.
+const rapid = `- {during: 1s..7s, timeouts: {election: 30ms..60ms}}
+- {at: 1100ms, burst: 800}
+duration: 8s
+cluster: {election_timeout: 1s..2s, heartbeat: 100ms}
+network: {latency: 200us..1ms}
+clients: {count: 20, rate: 0/s, mix: {put: 100%}}`
+
+func TestRapidHeartbeatsAreNoLoop(t *testing.T) {
+	for name, fault := range map[string]string{
+		"replies are cut":  "cut: {from: n3, to: [n1, n2]}",
+		"replies are held": "hold: {from: n3, to: [n1, n2]}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := retryCase{habits: wholeTail, scenario: "- {during: 1s..7s, " + fault + "}\n" + rapid}
+			c.run(t, func(r scenarios.Result) { require.Equal(t, scenarios.Pass, r.Verdict, r.Line()) })
+		})
+	}
+}
+
+func TestLoopIsFoundUnderRapidHeartbeats(t *testing.T) {
+	const faults = "- {during: 1s..2s, crash: n3}\n" +
+		"- {during: 1s..7s, cut: {from: n3, to: [n1, n2], messages: [RequestVote]}}\n"
+	c := retryCase{variant: recovering(1 << 30), scenario: faults + rapid}
+	c.run(t, func(r scenarios.Result) {
+		require.Equal(t, "progress/message-storm", r.ID, r.Line())
+		require.Contains(t, r.Detail, "keeps retrying")
+		require.Less(t, r.At, 7*time.Second)
 	})
 }
 
