@@ -22,7 +22,7 @@ func PromisePart(code string) (name string, byWire bool) {
 		return capability.PromiseRemovedLeader, false
 	case campaignWithoutPreVotes:
 		return capability.PromisePreVote, false
-	case preVoteDespiteLeader:
+	case preVoteDespiteLeader, timers.LeaderSupportsCandidate:
 		return capability.PromiseStickiness, false
 	case transferToLaggard:
 		return capability.PromiseTransfer, false

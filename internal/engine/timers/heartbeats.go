@@ -26,6 +26,8 @@ type leadership struct {
 	ledAt, steadySince time.Duration
 	// ledIn is the term of that message.
 	ledIn raftdef.Term
+	// challenge is the latest request of a candidate that it had to refuse if it heard from a quorum.
+	challenge Stamp
 }
 
 // peer records a node's exchanges with another node.
@@ -66,6 +68,9 @@ func (n *Node) leaderReceived(from raftdef.NodeID, m *message) {
 		p.heard = n.m.world.Now()
 	} else if m.kind == 0 || !n.exact() {
 		p.contact, n.m.unexplained = n.m.world.Now(), n.m.unexplained || m.kind == 0
+	}
+	if n.mustRefuse(m) {
+		n.challenge = n.stamp(OtherMessage, from)
 	}
 	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
 }

@@ -255,6 +255,16 @@ var limits = []limit{
 		b.leads(d, 50*ms)
 		b.becomes(raftdef.Follower, 2, 1, raftdef.None)
 	}},
+	{"vote", "leader-supports-candidate", timers.Exact, 100 * ms, 99 * ms, func(b *bench, d time.Duration) {
+		leadsUnanswered(b, d)
+		b.receives(3, raftdef.MsgRequestVote, 3)
+		b.becomes(raftdef.Follower, 3, 3, raftdef.None)
+	}},
+	{"pre-vote", "leader-supports-candidate", timers.Exact, 100 * ms, 99 * ms, func(b *bench, d time.Duration) {
+		b.configure(true, false)
+		leadsUnanswered(b, d)
+		b.grantsPreVote()
+	}},
 	{"lease", "vote-despite-leader", timers.Exact, 150 * ms, 149 * ms, func(b *bench, d time.Duration) {
 		heartbeats(b)
 		b.after(d).receives(3, raftdef.MsgRequestVote, 2)
