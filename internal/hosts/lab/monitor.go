@@ -86,8 +86,9 @@ func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) 
 	if found := cmp.Or(m.checkRaft(node, report(line), faults), m.checkService(node, report(line), faults)); found != nil {
 		return found
 	}
-	if strings.HasPrefix(line, "applied ") || strings.HasPrefix(line, "restored snapshot ") {
-		return server.ErrApplied
+	var index int64
+	if r := report(line); r.matches("applied %d", &index) || r.matches("restored snapshot %d", &index) {
+		return server.Applied(max(index, 0))
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 // kindOf returns the kind of a monitor's failure, or nil if there is none.
 func kindOf(t *testing.T, err error) *failure.Kind {
 	t.Helper()
-	if err == nil || errors.Is(err, server.ErrApplied) {
+	if err == nil || errors.As(err, new(server.Applied)) {
 		return nil
 	}
 	var found *failure.Error
@@ -45,7 +45,7 @@ func TestMonitor(t *testing.T) {
 		"[lab] blocked in Start for 4000 ms":             failure.CallBlocked,
 	} {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
-		require.ErrorIs(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults), server.ErrApplied)
+		require.ErrorIs(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults), server.Applied(5))
 		require.Same(t, want, kindOf(t, check(2, line, faults)), line)
 	}
 }
@@ -60,7 +60,7 @@ func TestEntryAfterASnapshotNamesIt(t *testing.T) {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
 		err := check(1, "[lab] restored snapshot 9 with index 9 after 6", faults)
 		for _, line := range lines {
-			require.ErrorIs(t, err, server.ErrApplied)
+			require.ErrorAs(t, err, new(server.Applied))
 			err = check(1, "[lab] "+line, faults)
 		}
 		var found *failure.Error
@@ -108,7 +108,7 @@ func TestRestartWithoutTheInstalledSnapshot(t *testing.T) {
 		`applied 11 after 9: ""`: failure.AppliedOutOfOrder,
 	} {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
-		require.ErrorIs(t, check(1, "[lab] restored snapshot 9 with index 9 after 6", faults), server.ErrApplied)
+		require.ErrorIs(t, check(1, "[lab] restored snapshot 9 with index 9 after 6", faults), server.Applied(9))
 		err := check(1, "[lab] "+line, faults)
 		require.Same(t, want, kindOf(t, err), line)
 		if found, _ := errors.AsType[*failure.Error](err); want == failure.SnapshotLost {

@@ -12,7 +12,7 @@ import (
 )
 
 // Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] is a violation, a [Warning]
-// is added to the result, [Checked] and [ErrApplied] are recorded, and any other error aborts the run. faults is the
+// is added to the result, [Checked] and [Applied] are recorded, and any other error aborts the run. faults is the
 // run's record.
 type Monitor func(node raftdef.NodeID, line string, faults *fault.Record) error
 
@@ -31,8 +31,10 @@ var _ operator.Monitored = (*node)(nil)
 // Checked implements [operator.Monitored].
 func (n *node) Checked(code string) int { return n.cluster.checked[Checked(code)] }
 
-// ErrApplied is a [Monitor]'s notice that a node has applied an entry or a snapshot.
-var ErrApplied = errors.New("applied")
+// Applied is a [Monitor]'s notice that a node has applied the entry or the snapshot with this index.
+type Applied raftdef.Index
+
+func (Applied) Error() string { return "applied" }
 
 var _ operator.Applier = (*node)(nil)
 
@@ -40,6 +42,9 @@ var _ operator.Applier = (*node)(nil)
 func (n *node) LastApply() (at time.Duration, known bool) {
 	return n.cluster.applied[n.id], len(n.cluster.applied) > 0
 }
+
+// AppliedIndex implements [operator.Applier].
+func (n *node) AppliedIndex() raftdef.Index { return n.appliedIndex }
 
 // generated is the state of a server file that another host has written for a program of its own.
 type generated struct {
@@ -69,12 +74,14 @@ func (n *node) monitorLine(line string) {
 	err := monitor(n.id, line, n.env.World().Faults())
 	found, isFailure := errors.AsType[*failure.Error](err)
 	code, isCheck := errors.AsType[Checked](err)
-	applied := errors.Is(err, ErrApplied)
+	index, applied := errors.AsType[Applied](err)
 	if applied || isFailure && len(n.cluster.applied) > 0 { // the failure may be a wrong message on the apply channel
 		n.cluster.applied[n.id] = n.env.World().Now()
 	}
 	switch {
-	case err == nil, applied:
+	case err == nil:
+	case applied:
+		n.appliedIndex = raftdef.Index(index)
 	case isCheck:
 		n.cluster.checked[code]++
 	case errors.As(err, new(Warning)):

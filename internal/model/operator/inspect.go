@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/util/exception"
+	"raftsim/raft/raftdef"
 )
 
 // ReadInspector is a node whose responses to reads may hold more than the value.
@@ -33,6 +34,8 @@ type Applier interface {
 	// LastApply returns the time of its latest entry or snapshot in any boot, or 0. known is false until the host has
 	// seen any node apply one.
 	LastApply() (at time.Duration, known bool)
+	// AppliedIndex returns the index of its latest entry or snapshot in this boot, or 0.
+	AppliedIndex() raftdef.Index
 }
 
 // Aborter is a node whose runtime may keep the process alive after a panic or an uncaught exception.
