@@ -1,0 +1,124 @@
+package verdict_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/capability"
+	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
+	"raftsim/scenarios"
+)
+
+// queueing is a server whose Raft is healthy. Its leader appends an entry for every attempt of a client, and its state
+// machine takes a time over each of them before it serves the request.
+type queueing struct {
+	tapped
+	env nodeenv.Env
+	// pace is that time. If it is 0, the server applies its entries at once and serves nothing after the first second.
+	pace time.Duration
+	// showsApplied makes it an [operator.Applier], like a lab.
+	showsApplied bool
+
+	queue    []queued
+	freeAt   time.Duration
+	appended uint64
+}
+
+type queued struct {
+	client  nodeenv.ClientID
+	request kv.Request
+	index   raftdef.Index
+}
+
+// attemptSession marks the entries that stand for attempts.
+const attemptSession = 1 << 40
+
+type withoutAttempts struct{ nodeenv.Env }
+
+func (e withoutAttempts) Answer(c nodeenv.ClientID, r *nodeenv.Response) {
+	if r.Session != attemptSession {
+		e.Env.Answer(c, r)
+	}
+}
+
+func (p *queueing) Request(c nodeenv.ClientID, q *kv.Request) {
+	if p.r.Core().Status().Role != raftdef.Leader || p.env.Now() < time.Second {
+		p.r.Request(c, q)
+		return
+	}
+	p.appended++
+	p.r.Request(c, &kv.Request{Session: attemptSession, Seq: p.appended, Op: kv.Get, Key: "k"})
+	if len(p.queue) == 0 {
+		p.freeAt = p.env.Now()
+	}
+	if p.pace > 0 {
+		p.queue = append(p.queue, queued{c, *q, p.r.Core().Status().LastIndex})
+	}
+}
+
+func (p *queueing) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	p.tapped.Receive(from, m)
+	for len(p.queue) > 0 && p.env.Now() >= p.freeAt+p.pace {
+		next := p.queue[0]
+		p.queue = p.queue[1:]
+		p.freeAt += p.pace
+		p.r.Request(next.client, &next.request)
+	}
+}
+
+func (p *queueing) LastApply() (time.Duration, bool) { return p.freeAt, p.showsApplied }
+
+func (p *queueing) AppliedIndex() raftdef.Index {
+	if len(p.queue) > 0 {
+		return p.queue[0].index - 1
+	}
+	return p.r.Core().Status().Commit
+}
+
+func playQueueing(t *testing.T, clients string, model queueing) scenarios.Result {
+	o := onTheWire(func(*raftdef.Message) bool { return false })
+	o.Subject.Declared.Have |= capability.KeyValue
+	boot := o.Subject.Boot
+	o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
+		inner, err := boot(id, withoutAttempts{env}, options)
+		p := model
+		p.tapped, p.env = inner.(tapped), env
+		return &p, err
+	}
+	const text = "duration: 3s\ncluster: {nodes: 3, snapshot_every: 100000}\ntimeline: [{at: 0s, timeout: n1}]\n" +
+		"expect: {liveness: core}\nclients: "
+	return scenariotest.Play(t, text+clients, o)
+}
+
+func TestRetriesGiveAStuckServiceNoTime(t *testing.T) {
+	const clients = "{count: 1, rate: 1/s, timeout: 100ms}"
+	lab := playQueueing(t, clients, queueing{showsApplied: true})
+	require.Equal(t, "progress", lab.Property, lab.Line())
+	require.NotContains(t, lab.Exemptions, "backlog")
+
+	hidden := playQueueing(t, clients, queueing{})
+	require.Equal(t, "progress", hidden.Property, hidden.Line())
+	require.Less(t, hidden.Fields.Bound, lab.Fields.Bound+time.Second, "a heartbeat for each unanswered request")
+
+	blocked := playQueueing(t, clients, queueing{pace: time.Hour, showsApplied: true})
+	require.Equal(t, lab.ID, blocked.ID, blocked.Line())
+	require.InDelta(t, lab.Fields.Bound/4, blocked.Fields.Bound, float64(time.Second), "no time for elections")
+}
+
+// The clients leave a backlog. Slower and slower state machines pass, until one needs more than the bound for it.
+func TestSlowStateMachineWorksOffItsBacklog(t *testing.T) {
+	const clients = "{count: 60, rate: 100/s, timeout: 100ms}"
+	for _, showsApplied := range []bool{true, false} {
+		var r scenarios.Result
+		for pace := 40 * time.Millisecond; !slices.Contains(r.Exemptions, "backlog"); pace += 2 * time.Millisecond {
+			r = playQueueing(t, clients, queueing{pace: pace, showsApplied: showsApplied})
+			require.Equal(t, scenarios.Pass, r.Verdict, "%v, %v: %s", showsApplied, pace, r.Line())
+		}
+	}
+}
