@@ -129,6 +129,7 @@ func TestServiceReports(t *testing.T) {
 		`snapshot went from 900 to 800 bytes in 90 writes of "k"`:  nil,
 		`snapshot went from 900 to 1401 bytes in 90 writes of "k"`: failure.SnapshotGrows,
 		`clerk stuck at node 2 for 100 calls`:                      failure.ClerkStuck,
+		`clerk stuck at unreachable node 2 for 12 calls`:           failure.ClerkStuck,
 		`state of 9000 bytes with maxraftstate 1000 for 1500 ms`:   nil,
 		`state of 9000 bytes with maxraftstate 1000 for 2000 ms`:   failure.LogNotCompacted,
 	} {

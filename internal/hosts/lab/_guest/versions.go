@@ -6,7 +6,6 @@ package main
 import (
 	"fmt"
 	"sync"
-	"time"
 
 	labrpc "LAB/labrpc"
 	tester "LAB/persister"
@@ -142,13 +141,10 @@ func (s *service) loseReplies() {
 	s.get(c, key)
 }
 
-// probeErrors also has two clerks reach no server for as long as the course's network may delay one call.
+// probeErrors runs each kind of operation during an outage, and a Put with a future version.
 func (s *service) probeErrors() {
-	const outage = 7 * time.Second
-	reader, writer, key := s.newClerk(false), s.newClerk(false), fmt.Sprint("outage", s.me+1)
-	reader.offlineUntil, writer.offlineUntil = time.Now().Add(outage), time.Now().Add(outage)
-	go s.get(reader, key)
-	go s.put(writer, key, "x", 0, nil)
+	go s.runInOutage(func(c *clerk, key string) { s.get(c, key) })
+	go s.runInOutage(func(c *clerk, key string) { s.put(c, key, "x", 0, nil) })
 	s.putAhead()
 }
 
