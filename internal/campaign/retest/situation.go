@@ -43,7 +43,8 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 	if reason := hiddenByOthers(r); continued && reason != "" {
 		return reason
 	}
-	if missed := assess.MissedTest(r); missed != nil {
+	needsRule := f.needsRule(e, r)
+	if missed := assess.MissedTest(r); missed != nil && (needsRule || missed.Kind != obligation.Rule) {
 		return missed.Reason
 	}
 	// A run that goes on after another failure has no missed test.
@@ -51,7 +52,7 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return in.Reason
 	}
 	for i := range r.Rules {
-		if e := &r.Rules[i]; e.Total() == 0 {
+		if e := &r.Rules[i]; needsRule && e.Total() == 0 {
 			return cmp.Or(e.Reason, "the rule "+e.Rule+" was not provoked")
 		}
 	}
@@ -70,6 +71,21 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return "no leader was elected"
 	}
 	return e.missingFault(r)
+}
+
+// needsRule reports whether a run has to provoke its rule. It need not if the failure is known to be another one than
+// that rule's, and to depend on none of its situations.
+func (f *Finding) needsRule(e *Example, r *scenarios.Result) bool {
+	if e.Situations == nil || f.Code == "" {
+		return true
+	}
+	return slices.ContainsFunc(r.Rules, func(shown rule.Evidence) bool {
+		tested := rule.Named(shown.Rule)
+		if tested == nil || tested.ShownBy(f.Check, f.Code) {
+			return true
+		}
+		return slices.ContainsFunc(e.Situations, func(what string) bool { return slices.Contains(tested.Situations, what) })
+	})
 }
 
 // mayClearVote reports whether a run has a [check.VoteForLeader], and has not shown it to be harmless.

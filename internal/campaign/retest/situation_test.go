@@ -111,3 +111,30 @@ func TestWarningThatRemainsIsNotGone(t *testing.T) {
 		require.Equal(t, Gone, Run(t.Context(), f, scripted(t, clean, clean, "")).Outcome, saved)
 	}
 }
+
+// The Raft of these runs allows none of the situations of the rule under test.
+func TestOnlyAFailureOfTheRuleNeedsItsSituations(t *testing.T) {
+	for _, c := range []struct {
+		id, tested string
+		snapshots  uint64
+		want       Outcome
+	}{
+		{"progress/handler-stuck", rule.EarlierTerm, 0, Gone},
+		{"linearizability/retry-repeated", rule.EarlierTerm, 0, Gone},
+		{"progress/handler-stuck", rule.Snapshots, 1, Inconclusive},
+		{"progress/handler-stuck", rule.FreshReads, 0, Inconclusive},
+		{"no-panic/panic", rule.EarlierTerm, 0, Inconclusive},
+		{"election-safety/two-leaders", rule.EarlierTerm, 0, Inconclusive},
+	} {
+		evidence := rule.Evidence{Rule: c.tested, Checkable: true}
+		evidence.Require(rule.Named(c.tested).Situations[0]).Tried = true
+		old, now := ended(scenarios.Violation, c.id), passed()
+		old.Rules, now.Rules = []rule.Evidence{evidence}, []rule.Evidence{evidence}
+		old.SnapshotsSent = c.snapshots
+		now.Obligations = append(now.Obligations, gaps(obligation.Rule, c.tested)...)
+		f := savedFailure(t, c.id, failover)
+		f.Examples[0].Situations = triage.Situations(&old)
+		r := Run(t.Context(), f, scripted(t, now, now, ""))
+		require.Equal(t, c.want, r.Outcome, "%+v: %s", c, r.Reason)
+	}
+}

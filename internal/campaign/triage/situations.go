@@ -1,9 +1,15 @@
 package triage
 
 import (
+	"path"
+	"slices"
+
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/signature"
 	"raftsim/scenarios"
 )
 
@@ -21,20 +27,41 @@ func MissedFinalReads(r *scenarios.Result) bool {
 }
 
 // Situations lists the situations that a run's failure may depend on, for a later retest. It is nil if the run has no
-// failure, and empty if the failure came before any situation.
+// failure, and empty if the failure came before any situation, or needs none.
 func Situations(r *scenarios.Result) []string {
 	if !Failed(r) {
 		return nil
 	}
-	situations := []string{}
-	for i := range r.Rules {
-		situations = append(situations, r.Rules[i].Suspects()...)
+	rules := r.Rules
+	if isInService(r) {
+		rules = slices.DeleteFunc(slices.Clone(rules), aimsAtRaft)
 	}
-	if len(r.Rules) == 0 && r.SnapshotsSent > 0 {
+	situations := []string{}
+	for i := range rules {
+		situations = append(situations, rules[i].Suspects()...)
+	}
+	if len(rules) == 0 && r.SnapshotsSent > 0 {
 		situations = append(situations, SnapshotSent)
 	}
 	if r.Property == script.Linearizability && verdict.BeganFinalReads(r) && !MissedFinalReads(r) {
 		situations = append(situations, FinalReads)
 	}
 	return situations
+}
+
+// isInService reports whether a failure lies in the code on top of a Raft, by its kind or by the site of its panic. That
+// code sees no message of the Raft, and the Raft may never allow the situation that was being tried.
+func isInService(r *scenarios.Result) bool {
+	kind := failure.Lookup(r.Property, r.Code)
+	if kind != nil && (kind.About&failure.Service != 0 || kind == failure.RetryRepeated) {
+		return true
+	}
+	service, site := verdict.ServiceOf(r), signature.InnermostFile(r.Stack)
+	return service != nil && site != "" && slices.Contains(service.Packages, path.Dir(site))
+}
+
+// aimsAtRaft reports whether a rule's situations are meant for the Raft alone, and not for a service or its clients.
+func aimsAtRaft(e rule.Evidence) bool {
+	tested := rule.Named(e.Rule)
+	return tested != nil && tested.Area != rule.Clients && tested.Area != rule.StateMachine
 }
