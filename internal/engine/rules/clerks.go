@@ -29,6 +29,8 @@ func replaceWaitingEntries(d *situation.Tester) {
 	}
 	if !hostChecked(d, old, failure.HandlerStuck) {
 		d.Cannot("the clerk calls from other goroutines, so it may have stopped waiting for a handler", replacedRequest)
+		// The host has cut some clerks off, and needs as long as the steps below to see whether they try another server.
+		d.Wait(2 * (capability.HandlerLimit + slack))
 		return
 	}
 	rest := d.Others(old)
