@@ -49,8 +49,8 @@ func Situations(r *scenarios.Result) []string {
 	return situations
 }
 
-// isInService reports whether a failure lies in the code on top of a Raft, by its kind or by the site of its panic. That
-// code sees no message of the Raft, and the Raft may never allow the situation that was being tried.
+// isInService reports whether a failure lies in the code on top of a Raft, by its kind or the site of its panic.
+// That code sees no message of the Raft, and the Raft may never allow the situation that was being tried.
 func isInService(r *scenarios.Result) bool {
 	kind := failure.Lookup(r.Property, r.Code)
 	if kind != nil && (kind.About&failure.Service != 0 || kind == failure.RetryRepeated) {
