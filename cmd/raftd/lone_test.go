@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -99,11 +98,12 @@ func TestNewClusterOfOneBesideALeftoverNode(t *testing.T) {
 	s.serve(t, 1)
 	s.must(t, 1, "health")
 	s.serveWiped(t, 0)
-	s.notReady(t, 0, "to found a new cluster instead, stop this node and all old ones, and empty their data directories")
-	s.wipe(t, 1)
+	s.notReady(t, 0, "to found a separate cluster instead, restart this node with an empty data directory and "+
+		"a new address, and list only new nodes in --peers")
 	s.wipe(t, 0)
-	s.keys = 0
-	s.build(t, grown)
+	s.addresses[0] = freeAddress(t)
+	s.serve(t, 0, s.peersFlag(0))
+	s.must(t, 0, "put", "new", "value")
 }
 
 // wipeFirstNodeAmong013 wipes n1 while its peers run the old program, whose calls have no badge.
@@ -131,19 +131,34 @@ func wipeFirstNodeAmong013(t *testing.T, old string) {
 	require.Equal(t, "value\n", s.must(t, 0, "get", "key1"))
 }
 
-func TestNodeThatWasAddedFoundsNoCluster(t *testing.T) {
+func TestRemovedNodeFoundsAClusterOfOne(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	c := foundCluster(t, 4, "new")
-	c.must(t, 0, "member", "add", "n4="+c.addresses[3], "--no-wait")
-	for try := 0; try == 0 || c.nodes[3].logged("becomes leader"); try++ { // a busy machine may call too late
-		require.Less(t, try, 5, "the node founds a cluster")
-		c.wipe(t, 3)
-		c.startWith(t, 3, c.peersFlag(3))
-		eventually(t, "the node decides", func() bool {
-			return slices.ContainsFunc([]string{"founds no cluster", "becomes leader"}, c.nodes[3].logged)
-		})
+	reuseRemovedNode(t, "")
+}
+
+// reuseRemovedNode makes n3 a cluster of one while its former peers, which run the given program, still call it.
+func reuseRemovedNode(t *testing.T, program string) {
+	s := newSite(t, founded)
+	s.wipe(t, 2)
+	eventually(t, "n3 is removed", func() bool {
+		code := s.at(t, 0, "member", "remove", "n3").code
+		return code == exitDone || code == exitNot // an earlier try may have removed it
+	})
+	s.must(t, 0, "put", "key1", "value") // both nodes have the new configuration
+	restartPeers := func() {
+		s.program = program
+		for k := range 2 {
+			s.nodes[k].kill()
+			s.serve(t, k)
+		}
+		s.program = ""
+		s.must(t, 0, "put", "key1", "value")
 	}
-	c.must(t, 3, "health", "--ready")
-	c.requireOneIdentity(t)
+	restartPeers()
+	s.serve(t, 2, s.peersFlag(2))
+	s.must(t, 2, "put", "own", "value")
+	restartPeers()
+	require.Equal(t, "value\n", s.must(t, 2, "get", "own"))
+	require.False(t, s.nodes[2].logged(suspended))
 }

@@ -28,29 +28,47 @@ const (
 )
 
 // awaitingCalls is the suspension of a lone founder that has restarted after a claim.
-const awaitingCalls = "serves no clients yet, because the cluster that listed it as a member may call again"
+const awaitingCalls = "serves no clients yet, because the other cluster that knows it may call again"
 
 // caller is a node that has opened a stream to this node.
 type caller struct {
 	id       raft.NodeID
 	identity identity
-	// claims reports whether the caller has this node as a member of its cluster.
+	// claims reports whether the caller has this node as a member of its cluster, or may have if it runs raftd 0.13.
 	claims bool
 }
 
 // readCaller reads the start of a stream. raftd 0.13 sends no badge, but its addresses say which nodes have taken part.
-func (s *Server) readCaller(sender badge, first *raftpb.Parcel) caller {
+// They include removed nodes, so a node that the claim would affect asks the caller for its members.
+func (s *Server) readCaller(ctx context.Context, sender badge, first *raftpb.Parcel) caller {
 	c := caller{id: raft.NodeID(first.GetHello().GetFrom()), identity: sender.identity, claims: sender.listed != 0}
-	tookPart := func(a *raftpb.Address) bool { return raft.NodeID(a.GetNode()) == s.cfg.ID && a.GetMet() }
-	if sender == (badge{}) && slices.ContainsFunc(first.Addresses, tookPart) {
-		c.claims = true
+	if sender != (badge{}) {
+		return c
+	}
+	c.claims = addressOf(first, s.cfg.ID).GetMet()
+	if v := s.view.get(); c.claims && (!v.booted || s.loneFounder(&v)) {
+		peer, _ := s.probe(ctx, c.id, addressOf(first, c.id).GetAddress())
+		if members := peer.GetMembers(); len(members) > 0 {
+			c.claims = slices.ContainsFunc(members, func(m *raftpb.Member) bool { return raft.NodeID(m.Id) == s.cfg.ID })
+		}
 	}
 	return c
 }
 
-// reportCall ends the wait of [Server.foundAlone], unless the caller has no cluster yet and may be joining this node's.
+// addressOf returns a parcel's entry for a node, or nil.
+func addressOf(parcel *raftpb.Parcel, id raft.NodeID) *raftpb.Address {
+	for _, a := range parcel.Addresses {
+		if raft.NodeID(a.GetNode()) == id {
+			return a
+		}
+	}
+	return nil
+}
+
+// reportCall ends the wait of [Server.foundAlone] if the caller claims this node. Other calls prove nothing, because
+// nodes also call removed members and the cluster that they want to join.
 func (s *Server) reportCall(c caller) {
-	if c.claims || c.identity != noIdentity {
+	if c.claims {
 		select {
 		case s.callers <- c:
 		default:
@@ -65,9 +83,6 @@ func (s *Server) foundAlone(ctx context.Context) (identity, error) {
 		return noIdentity, errToldToStop
 	case c.claims:
 		return noIdentity, s.recordWipe()
-	case c.id != raft.None:
-		s.logOutsider(c.id)
-		return noIdentity, nil
 	}
 	return s.folder.identity(), nil
 }
@@ -101,7 +116,8 @@ func (s *Server) loneFounder(v *state) bool {
 	if v.ConfigurationIndex == 0 {
 		return true
 	}
-	// A snapshot does not show earlier configurations, but the book keeps the address of every former member.
+	// A snapshot does not show earlier configurations, but the book keeps the address of every former member,
+	// unless book.json was deleted.
 	return v.ConfigurationIndex <= v.snapshot && slices.Equal(s.book.ids(), []raft.NodeID{s.cfg.ID})
 }
 
@@ -140,8 +156,8 @@ func (l *loop) suspendFor(peer raft.NodeID) string {
 	if uint64(v.LastIndex) > uint64(v.Term) || l.replica.Store().Len() > 0 {
 		writes = "writes, which only its data directory holds"
 	}
-	l.setSuspension(fmt.Sprintf("serves no clients, because it founded a cluster alone, but %[2]v lists it as a "+
-		"member of another with the same name; it has taken %[3]s; if %[1]v was wiped, stop it, move its data "+
+	l.setSuspension(fmt.Sprintf("serves no clients, because it founded a cluster alone, but %[2]v knows it from "+
+		"another with the same name; it has taken %[3]s; if %[1]v was wiped, stop it, move its data "+
 		"directory away, and start it with --join and %[2]v in --peers; if %[2]v is left over from an earlier "+
 		"cluster, stop that cluster's nodes and restart %[1]v", v.ID, peer, writes))
 	l.s.cfg.Log.LogAttrs(context.Background(), slog.LevelError, fmt.Sprintf("Node %v %s", v.ID, l.suspension),
