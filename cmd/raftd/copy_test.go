@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -48,7 +50,7 @@ func TestCopyFindsItsOriginal(t *testing.T) {
 		n := startNode(t, slices.Concat([]string{
 			"--id=n1", "--data", backup, "--listen", address, "--peers", "n1=" + address, "--election-timeout=3s..4s",
 		}, flags)...)
-		n.requireExit(t, "node n1 is already running at "+s.addresses[0], "stop it and copy its directory again")
+		n.requireExit(t, "node n1 is already running at "+s.addresses[0], "copy its directory to a new path")
 		require.NotContains(t, s.must(t, 1, "status"), address)
 	}
 	s.serve(t, 0)
@@ -75,4 +77,59 @@ func TestEmptyNodeAtTheFormerAddressIsNoOriginal(t *testing.T) {
 	address := freeAddress(t)
 	n := startNode(t, "--id=n1", "--data", moved, "--listen", address, "--peers", "n1="+address)
 	n.says(t, "serves cluster raftd on "+address)
+}
+
+// serveAlone starts n1 from a directory, with only itself in --peers.
+func serveAlone(t *testing.T, data, address string, flags ...string) *node {
+	t.Helper()
+	usual := []string{"--id=n1", "--data", data, "--listen", address, "--peers", "n1=" + address}
+	return startNode(t, slices.Concat(usual, flags)...)
+}
+
+func TestCopyOfAClusterOfOne(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 2) // the second address is for copies
+	defer c.keepLogs(t)
+	c.founders = 1
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "old")
+	backup := c.copyOf(t, 0)
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "new")
+	serveAlone(t, backup, c.addresses[1]).requireExit(t, "node n1 is already running at "+c.addresses[0],
+		"to move that node, keep "+backup+", stop the node, and copy its directory to a new path")
+	serveAlone(t, c.copyOf(t, 0), c.addresses[1])
+	require.Equal(t, "new\n", c.must(t, 1, "get", "key"))
+}
+
+func TestMovedDataWithoutAnIdentity(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 2) // the second address is for the moved data
+	defer c.keepLogs(t)
+	c.founders = 1
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "value")
+	c.dropIdentity(t, 0)
+	require.NoError(t, os.Remove(filepath.Join(c.data(0), "book.json"))) // earlier releases wrote none
+	c.start(t, 0)
+	c.must(t, 0, "health", "--ready")
+	first := c.copyOf(t, 0)
+	second := c.copyOf(t, 0)
+	c.wipe(t, 0)
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "unrelated")
+	moved := serveAlone(t, first, c.addresses[1])
+	require.Equal(t, "value\n", c.must(t, 1, "get", "key"))
+	moved.kill()
+
+	c.dropIdentity(t, 0) // now the unrelated node looks like the original
+	c.start(t, 0)
+	c.must(t, 0, "health", "--ready")
+	serveAlone(t, second, c.addresses[1]).requireExit(t, "an unrelated cluster, stop that whole cluster until")
+	c.nodes[0].kill()
+	serveAlone(t, second, c.addresses[1])
+	c.must(t, 1, "health", "--ready")
+	c.start(t, 0)
+	require.Equal(t, "unrelated\n", c.must(t, 0, "get", "key"))
+	require.Equal(t, "value\n", c.must(t, 1, "get", "key"))
 }

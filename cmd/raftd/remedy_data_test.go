@@ -195,7 +195,7 @@ func (m mishap) copyElsewhere(t *testing.T) {
 			"--peers", nameOf(m.k)+"="+address)
 	}
 	start(m.name).requireExit(t, "node "+nameOf(m.k)+" is already running at "+m.addresses[m.k],
-		"run raftd recover --data "+backup+" --cluster backup --understood, and start it with --cluster backup and "+
+		"run raftd recover --cluster backup --understood on the new copy, and start that with --cluster backup and "+
 			"only itself in --peers")
 	got := runAlone(t, "recover", "--data", backup, "--cluster", "backup", "--understood")
 	require.Equal(t, exitDone, got.code, got.err)

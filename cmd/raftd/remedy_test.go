@@ -17,7 +17,7 @@ import (
 
 // Every remedy that raftd prints is followed in a test. This file has those for settings and commands. The others:
 //
-//	a lost, corrupt, foreign or copied directory   TestDataRemedies, TestOlderCopyRemedy, TestCopyFindsItsOriginal
+//	a lost, corrupt, foreign or copied directory   TestDataRemedies, TestOlderCopyRemedy, copy_test.go
 //	a suspended or wiped lone founder              lone_test.go
 //	a node that a cluster was founded without      TestEmptyNodeWithoutJoinIsAddedByName
 //	replicas that differ                           TestStatusReportsDifferentReplicas

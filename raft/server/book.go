@@ -143,12 +143,13 @@ func (b *book) meet(id raft.NodeID) error {
 	return err
 }
 
-// announce puts in what the node says of itself, now in nanoseconds of Unix time: it is the latest word, also when the clock was
-// set back since the one before.
+// announce records the node's own address at now, in nanoseconds of Unix time. It supersedes earlier addresses even if
+// the clock was set back. The first one is stored even if --peers has it, so that a copy can find its original.
 func (b *book) announce(id raft.NodeID, address string, now int64) error {
 	b.mu.Lock()
 	if p := b.nodes[id]; p != nil {
 		now = max(now, p.Said+1)
+		b.unsaved = b.unsaved || p.Said == 0
 	}
 	b.mu.Unlock()
 	return b.learn([]*raftpb.Address{{Node: uint64(id), Address: address, Said: now}})
