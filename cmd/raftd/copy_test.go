@@ -133,3 +133,30 @@ func TestMovedDataWithoutAnIdentity(t *testing.T) {
 	require.Equal(t, "unrelated\n", c.must(t, 0, "get", "key"))
 	require.Equal(t, "value\n", c.must(t, 1, "get", "key"))
 }
+
+func TestReadingABackupOfARecoveredNode(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 2) // the second address is for the backup
+	defer c.keepLogs(t)
+	c.founders = 1
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "old")
+	c.nodes[0].kill()
+	require.Equal(t, exitDone, runAlone(t, "recover", "--data", c.data(0), "--understood").code)
+	backup := c.copyOf(t, 0)
+	c.startWith(t, 0, "--cluster=raftd-2")
+	c.must(t, 0, "put", "key", "new")
+	serveAlone(t, backup, c.addresses[1], "--cluster=raftd-2").requireExit(t, "copy it without before-recovery")
+
+	require.NoError(t, os.RemoveAll(filepath.Join(backup, "before-recovery")))
+	got := runAlone(t, "recover", "--data", backup, "--cluster=backup", "--understood")
+	require.Equal(t, exitDone, got.code, got.err)
+	reading, _, found := strings.Cut(got.out, "If backup replaces raftd-2")
+	require.True(t, found, got.out)
+	require.Contains(t, reading, "leave cluster raftd-2 and its clients as they are")
+	require.Contains(t, reading, "read it with --cluster backup")
+	require.NotRegexp(t, "stopped|delete|Restart", reading)
+	serveAlone(t, backup, c.addresses[1], "--cluster=backup")
+	require.Equal(t, "old\n", c.must(t, 1, "get", "key", "--cluster=backup"))
+	require.Equal(t, "new\n", c.must(t, 0, "get", "key", "--cluster=raftd-2"))
+}

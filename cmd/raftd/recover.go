@@ -28,8 +28,9 @@ With --understood, the node becomes the only voter of a cluster with a new name.
 join with empty data directories and become voters once they have caught up. The previous contents
 are kept in the subdirectory before-recovery.
 
-A majority of the old nodes can still accept writes if it returns. Keep the old nodes stopped until
-they are wiped, and give every client the new name with --cluster.
+A majority of the old nodes can still accept writes if it returns. If the new cluster replaces the
+old one, keep the old nodes stopped until they are wiped, and give every client the new name with
+--cluster. To read a backup, recover a copy of it, and leave the running cluster as it is.
 
 --check verifies a backup, which may be read-only. It exits with 0 if the copy is intact, 1 if data
 is missing or corrupt, and 4 if the copy has no usable log.end to verify its length against.`,
@@ -91,8 +92,11 @@ is missing or corrupt, and 4 if the copy has no usable log.end to verify its len
 }
 
 const afterRecovery = `
-The old cluster %[1]s cannot be disabled from here. If a majority of its nodes returns, it accepts
-writes that never reach %[2]s. To prevent that:
+If you only want to read this copy, leave cluster %[1]s and its clients as they are. Start the copy
+at a new address with only itself in --peers, and read it with --cluster %[2]s.
+
+If %[2]s replaces %[1]s, the old cluster cannot be disabled from here. A majority of its nodes that
+returns accepts writes that never reach %[2]s. So if you are replacing it:
   - Keep every old node stopped, also across reboots, until its data directory is deleted.
   - Restart every client with --cluster %[2]s (or RAFTD_CLUSTER), so that it rejects old nodes.
 `
@@ -123,7 +127,7 @@ func inspect(s streams, n *server.Survivor, data string, check bool) error {
   - loses any acknowledged write that did not reach this node, and cannot detect the loss;
   - may contain writes that were never acknowledged.
 Among several survivors, choose the highest term, then the highest index.
-To recover from this one, stop all old nodes and run: raftd recover --data %s --understood
+To replace the cluster from this one, stop all old nodes and run: raftd recover --data %s --understood
 `, data)
 	if code != exitFailed {
 		code = exitNot
