@@ -350,7 +350,6 @@ func TestRollbackTo013AndUpgradeAgain(t *testing.T) {
 	t.Parallel()
 	old := buildRelease(t, withoutIdentity)
 	t.Run("wiped first node", func(t *testing.T) { wipeFirstNodeAmong013(t, old) })
-	t.Run("removed node", func(t *testing.T) { reuseRemovedNode(t, old) })
 	roll := func(c *cluster, l *load, program string, nodes int) {
 		c.program = program
 		for k := range nodes {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -131,34 +132,45 @@ func wipeFirstNodeAmong013(t *testing.T, old string) {
 	require.Equal(t, "value\n", s.must(t, 0, "get", "key1"))
 }
 
-func TestRemovedNodeFoundsAClusterOfOne(t *testing.T) {
+func TestNodeThatWasAddedFoundsNoCluster(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	reuseRemovedNode(t, "")
+	c := foundCluster(t, 4, "new")
+	c.must(t, 0, "member", "add", "n4="+c.addresses[3], "--no-wait")
+	for try := 0; try == 0 || c.nodes[3].logged("becomes leader"); try++ { // a busy machine may call too late
+		require.Less(t, try, 5, "the node founds a cluster")
+		c.wipe(t, 3)
+		c.startWith(t, 3, c.peersFlag(3))
+		eventually(t, "the node decides", func() bool {
+			return slices.ContainsFunc([]string{"founds no cluster", "becomes leader"}, c.nodes[3].logged)
+		})
+	}
+	c.must(t, 3, "health", "--ready")
+	c.requireOneIdentity(t)
 }
 
-// reuseRemovedNode makes n3 a cluster of one while its former peers, which run the given program, still call it.
-func reuseRemovedNode(t *testing.T, program string) {
-	s := newSite(t, founded)
-	s.wipe(t, 2)
-	eventually(t, "n3 is removed", func() bool {
-		code := s.at(t, 0, "member", "remove", "n3").code
+// Other systems replace a member by removing it, wiping it and adding it again.
+func TestRemovedAndWipedFirstNodeFoundsNoCluster(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	s := newSite(t, grown)
+	s.wipe(t, 0)
+	eventually(t, "n1 is removed", func() bool {
+		code := s.at(t, 1, "member", "remove", "n1").code
 		return code == exitDone || code == exitNot // an earlier try may have removed it
 	})
-	s.must(t, 0, "put", "key1", "value") // both nodes have the new configuration
-	restartPeers := func() {
-		s.program = program
-		for k := range 2 {
-			s.nodes[k].kill()
-			s.serve(t, k)
-		}
-		s.program = ""
-		s.must(t, 0, "put", "key1", "value")
+	for _, k := range []int{1, 2} { // both nodes have the new configuration
+		s.must(t, k, "put", "key1", "value")
 	}
-	restartPeers()
-	s.serve(t, 2, s.peersFlag(2))
-	s.must(t, 2, "put", "own", "value")
-	restartPeers()
-	require.Equal(t, "value\n", s.must(t, 2, "get", "own"))
-	require.False(t, s.nodes[2].logged(suspended))
+	for try := 0; try == 0 || s.nodes[0].logged("becomes leader"); try++ { // a busy machine may call too late
+		require.Less(t, try, 5, "the node founds a cluster")
+		s.wipe(t, 0)
+		s.serve(t, 0)
+		eventually(t, "the node decides", func() bool {
+			return slices.ContainsFunc([]string{"founds no cluster", "becomes leader"}, s.nodes[0].logged)
+		})
+	}
+	s.notReady(t, 0, "raftd member add n1")
+	s.must(t, 1, "member", "add", "n1="+s.addresses[0])
+	require.Equal(t, "value\n", s.must(t, 0, "get", "key1"))
 }

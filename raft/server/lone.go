@@ -34,41 +34,24 @@ const awaitingCalls = "serves no clients yet, because the other cluster that kno
 type caller struct {
 	id       raft.NodeID
 	identity identity
-	// claims reports whether the caller has this node as a member of its cluster, or may have if it runs raftd 0.13.
+	// claims reports whether the caller has this node as a member of its cluster, or has had if it runs raftd 0.13.
 	claims bool
 }
 
 // readCaller reads the start of a stream. raftd 0.13 sends no badge, but its addresses say which nodes have taken part.
-// They include removed nodes, so a node that the claim would affect asks the caller for its members.
-func (s *Server) readCaller(ctx context.Context, sender badge, first *raftpb.Parcel) caller {
+func (s *Server) readCaller(sender badge, first *raftpb.Parcel) caller {
 	c := caller{id: raft.NodeID(first.GetHello().GetFrom()), identity: sender.identity, claims: sender.listed != 0}
-	if sender != (badge{}) {
-		return c
-	}
-	c.claims = addressOf(first, s.cfg.ID).GetMet()
-	if v := s.view.get(); c.claims && (!v.booted || s.loneFounder(&v)) {
-		peer, _ := s.probe(ctx, c.id, addressOf(first, c.id).GetAddress())
-		if members := peer.GetMembers(); len(members) > 0 {
-			c.claims = slices.ContainsFunc(members, func(m *raftpb.Member) bool { return raft.NodeID(m.Id) == s.cfg.ID })
-		}
+	tookPart := func(a *raftpb.Address) bool { return raft.NodeID(a.GetNode()) == s.cfg.ID && a.GetMet() }
+	if sender == (badge{}) && slices.ContainsFunc(first.Addresses, tookPart) {
+		c.claims = true
 	}
 	return c
 }
 
-// addressOf returns a parcel's entry for a node, or nil.
-func addressOf(parcel *raftpb.Parcel, id raft.NodeID) *raftpb.Address {
-	for _, a := range parcel.Addresses {
-		if raft.NodeID(a.GetNode()) == id {
-			return a
-		}
-	}
-	return nil
-}
-
-// reportCall ends the wait of [Server.foundAlone] if the caller claims this node. Other calls prove nothing, because
-// nodes also call removed members and the cluster that they want to join.
+// reportCall ends the wait of [Server.foundAlone], unless the caller has no cluster yet and may be joining this node's.
+// A call without a claim counts too: a removed node that was wiped to be added again must not serve an empty store.
 func (s *Server) reportCall(c caller) {
-	if c.claims {
+	if c.claims || c.identity != noIdentity {
 		select {
 		case s.callers <- c:
 		default:
@@ -78,11 +61,15 @@ func (s *Server) reportCall(c caller) {
 
 // foundAlone is [Server.meetPeers] for a node without peers.
 func (s *Server) foundAlone(ctx context.Context) (identity, error) {
-	switch c := s.awaitCall(ctx, s.callers); {
+	c := s.awaitCall(ctx, s.callers)
+	switch {
 	case ctx.Err() != nil:
 		return noIdentity, errToldToStop
 	case c.claims:
 		return noIdentity, s.recordWipe()
+	case c.id != raft.None:
+		s.logNonMember(c.id)
+		return noIdentity, nil
 	}
 	return s.folder.identity(), nil
 }
@@ -128,14 +115,15 @@ func (s *Server) checkClaim(ctx context.Context, c caller) error {
 		return nil
 	}
 	var suspension string
-	if err := s.onLoop(ctx, func() { suspension = s.loop.suspendFor(c.id) }); err != nil || suspension == "" {
+	err := s.onLoop(ctx, func() { suspension = s.loop.suspendFor(c.id) })
+	if err != nil || suspension == "" {
 		return err
 	}
 	// The record makes the node wait for calls after a restart.
 	if err := s.book.meet(s.cfg.ID); err != nil {
 		s.logRejection(c.id, err)
 	}
-	err := conflictError("%v %s", s.cfg.ID, suspension)
+	err = conflictError("%v %s", s.cfg.ID, suspension)
 	s.logRejection(c.id, err)
 	return err
 }
