@@ -1,6 +1,7 @@
 package narrative
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -198,21 +199,8 @@ func misfit(f *finder, i int) bool {
 // lease adds the start of a leader's last round that a majority acknowledged, and the clock faults in force.
 func lease(f *finder, v *Violation) Diagnosis {
 	id := v.Fields.Node
-	heard, first := []raftdef.NodeID{id}, v.at
-	for i := v.at; i >= 0 && !f.majority(id, heard, v.at); i-- {
-		e := &f.Events[i]
-		isReply := e.Kind == recording.Reply || e.Kind == recording.Refusal
-		if !isReply || e.Node != id || slices.Contains(heard, e.From) {
-			continue
-		}
-		sent := acknowledgedSend(f.query, i)
-		if sent < 0 {
-			return Diagnosis{}
-		}
-		heard = append(heard, e.From)
-		first = min(first, sent)
-	}
-	if !f.majority(id, heard, v.at) || first == v.at {
+	first := lastAcknowledgedRound(f.query, id, v.at)
+	if first < 0 || first == v.at {
 		return Diagnosis{}
 	}
 	f.add(first, cause)
@@ -229,6 +217,40 @@ func lease(f *finder, v *Violation) Diagnosis {
 		}
 	}
 	return Diagnosis{}
+}
+
+// lastAcknowledgedRound returns the event that began the last round of a leader that a majority has acknowledged, or
+// -1. Replies are ranked by their rounds, because the one that arrived last may be a slow node's, to an old round.
+func lastAcknowledgedRound(q query, leader raftdef.NodeID, at int) int {
+	type round struct {
+		node  raftdef.NodeID
+		began int
+	}
+	var rounds []round
+	for n := range q.Nodes {
+		id := q.Nodes[n].ID
+		reply := q.lastEvent(-1, at, func(e *event) bool {
+			isReply := e.Kind == recording.Reply || e.Kind == recording.Refusal
+			return isReply && e.Node == leader && e.From == id
+		})
+		if reply < 0 {
+			continue
+		}
+		began := acknowledgedSend(q, reply)
+		if began < 0 {
+			return -1
+		}
+		rounds = append(rounds, round{id, began})
+	}
+	slices.SortStableFunc(rounds, func(a, b round) int { return cmp.Compare(b.began, a.began) })
+	heard := []raftdef.NodeID{leader}
+	for _, r := range rounds {
+		heard = append(heard, r.node)
+		if q.majority(leader, heard, at) {
+			return r.began
+		}
+	}
+	return -1
 }
 
 // acknowledgedSend returns the event that sent the append which a reply acknowledges, or -1. If appends have rounds,

@@ -42,3 +42,22 @@ func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
 	require.Contains(t, notes[3], "here n1 begins the last round of messages that a majority acknowledges")
 	require.Contains(t, notes[11], "n1 began its last majority-acknowledged round 8ms earlier, and the lease is 4ms")
 }
+
+func TestLateReplyToAnOldRoundDoesNotAgeTheLease(t *testing.T) {
+	leads := []raftdef.Status{{ID: 1, Role: raftdef.Leader, Term: 1}}
+	r := recorded(
+		happens{kind: recording.Timer, node: 1, text: "n1 sends round 1", now: leads},
+		happens{kind: recording.Timer, node: 1, text: "n1 sends round 2"},
+		happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: 2, text: "n2 gets round 2"},
+		happens{kind: recording.Heartbeat, node: 3, from: 1, cause: 1, number: 1, text: "n3 gets round 1"},
+		happens{kind: recording.Reply, node: 1, from: 2, cause: 3, number: 2, text: "n1 hears from n2"},
+		happens{kind: recording.Reply, node: 1, from: 3, cause: 4, number: 1, text: "n1 hears from n3"},
+		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
+	)
+	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
+	kind := failure.LeaseReadUngranted
+	x := narrative.Explain(r, &narrative.Violation{
+		Property: kind.Check, Code: kind.Code, Event: 7, Fields: failure.Fields{Node: 1, Term: 1},
+	})
+	require.Contains(t, x.Steps[len(x.Steps)-1].Notes, "n1 began its last majority-acknowledged round 5ms earlier")
+}
