@@ -177,6 +177,9 @@ func (m *Minimum) head() string {
 		sentences = append(sentences, "The search ran out of budget, so a smaller scenario may exist.")
 	case m.entries > 0 && m.Seeds.Len() > 1:
 		sentences = append(sentences, "Every timeline entry is necessary for this failure.")
+	case m.entries > 0 && m.guarded: // an entry that ends a fault stays, although the run also fails without it
+		sentences = append(sentences,
+			"Removing any timeline entry avoids that or changes its cause, perhaps only by changing the timing.")
 	case m.entries > 0:
 		sentences = append(sentences, "Removing any timeline entry avoids that, perhaps only by changing the timing.")
 	}

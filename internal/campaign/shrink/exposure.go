@@ -21,7 +21,11 @@ const never = time.Duration(math.MaxInt64)
 // roundingSlack is how much harsher a time may get. Without it, no random time could be rounded to milliseconds.
 const roundingSlack = time.Millisecond
 
-// span is the time for which an entry was in force at one node. An operation, such as a join, never ends.
+// lateStart stands for the entry of a span in which a node of `cluster.late` has yet to start.
+const lateStart = -2
+
+// span is the time for which an entry was in force at one node. An operation, such as a join, never ends, unless it
+// leaves a node down until a restart.
 type span struct {
 	// entry identifies the entry across candidates; see [shrinker.parseCandidate].
 	entry      int
@@ -214,11 +218,15 @@ func failedRound(sc *script.Scenario, after script.After, w *watched) script.Wan
 	return want
 }
 
-// spansOf returns the spans of the entries that have started, apart from those that only wait, add load or repair.
+// spansOf returns the spans of the late nodes, and of the entries that have started and do more than wait, add load or
+// repair.
 func (g *guard) spansOf(f scenarios.File, started []scenarios.Started) (spans []span) {
 	sc := f.Scenario
 	byTime := func(a, b scenarios.Started) int { return cmp.Compare(a.At, b.At) }
 	started = slices.SortedStableFunc(slices.Values(started), byTime)
+	for n := sc.Cluster.Nodes - sc.Cluster.Late + 1; n <= sc.Cluster.Nodes; n++ {
+		spans = append(spans, span{entry: lateStart, end: undoneAt(sc, started, script.Crash{}, raftdef.NodeID(n))})
+	}
 	for i, st := range started {
 		e := &sc.Timeline[st.Entry]
 		if p := script.PropertiesOf(e.Action.Verb()); p.Passive || p.Repairs {
@@ -229,16 +237,21 @@ func (g *guard) spansOf(f scenarios.File, started []scenarios.Started) (spans []
 			ids = []raftdef.NodeID{raftdef.None}
 		}
 		for _, id := range ids {
-			s := span{entry: g.originOf(f, st.Entry), start: st.At, end: plannedEnd(sc, &st)}
-			for _, later := range started[i+1:] {
-				if undoes(&sc.Timeline[later.Entry], &later, e.Action, id) {
-					s.end = min(s.end, later.At)
-				}
-			}
-			spans = append(spans, s)
+			end := min(plannedEnd(sc, &st), undoneAt(sc, started[i+1:], e.Action, id))
+			spans = append(spans, span{entry: g.originOf(f, st.Entry), start: st.At, end: end})
 		}
 	}
 	return spans
+}
+
+// undoneAt returns the time of the first of some later entries that ends an action at a node, or never.
+func undoneAt(sc *script.Scenario, later []scenarios.Started, action script.Action, id raftdef.NodeID) time.Duration {
+	for _, st := range later {
+		if undoes(&sc.Timeline[st.Entry], &st, action, id) {
+			return st.At
+		}
+	}
+	return never
 }
 
 // plannedEnd returns the end that an entry has from its own trigger.
@@ -258,13 +271,15 @@ func plannedEnd(sc *script.Scenario, st *scenarios.Started) time.Duration {
 // the setting for good.
 func undoes(e *script.Entry, st *scenarios.Started, earlier script.Action, id raftdef.NodeID) bool {
 	sameNode := id == raftdef.None || slices.Contains(st.Nodes, id)
-	switch earlier.(type) {
+	_, restarts := e.Action.(script.Restart)
+	switch a := earlier.(type) {
 	case script.Partition, script.Cut:
 		_, heals := e.Action.(script.Heal)
 		return heals
 	case script.Crash, script.Stop, script.Pause:
-		_, restarts := e.Action.(script.Restart)
 		return restarts && sameNode
+	case script.Join:
+		return a.Down && restarts && sameNode
 	}
 	replaces := e.Action.Verb() == earlier.Verb() && script.VerbOf(earlier).Has(script.Lasting)
 	return replaces && sameNode && !e.Trigger.Ends() && st.At > 0

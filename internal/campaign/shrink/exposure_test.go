@@ -195,6 +195,27 @@ expect: [{downtime: "< 1800ms"}]}`)
 	require.LessOrEqual(t, o.longest, 1868*time.Millisecond, "%s", m.Format())
 }
 
+func TestNodeThatStartsLateStillStarts(t *testing.T) {
+	for name, text := range map[string]string{
+		"joiner": `cluster: {nodes: 1}, timeline: [{at: 1s, join: {nodes: n2, catch_up: false, start: false}},
+{at: 4s, restart: n2}]`,
+		"initial member": `cluster: {nodes: 3, late: 1}, timeline: [{at: 1s, crash: n2}, {at: 4s, restart: n3}]`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := shrinkFirstFailure(t, `{duration: 7s, clients: {count: 1}, `+text+`,
+expect: [{during: 900ms..7s, downtime: "< 1s"}]}`)
+			require.Contains(t, string(m.Format()), "restart: ")
+		})
+	}
+}
+
+func TestHeaderAllowsForAnEntryThatOnlyEndsAFault(t *testing.T) {
+	m := shrinkFirstFailure(t, `{duration: 4s, timeline: [{at: 1s, crash: [n1, n2]}, {at: 2s, restart: [n1, n2]}],
+expect: [{by: 2200ms, leader: elected}]}`)
+	require.Contains(t, string(m.Format()), "restart: ")
+	require.NotContains(t, string(m.Format()), "avoids that,", "the run also fails without the restart")
+}
+
 func TestRandomDelayIsNotRaisedForAnExpectation(t *testing.T) {
 	m := shrinkFirstFailure(t, `{duration: 4s, clients: {count: 1},
 timeline: [{during: 1s..3s, network: {latency: 5ms..60ms}}], expect: [{during: 1s..3s, latency: "< 150ms"}]}`)

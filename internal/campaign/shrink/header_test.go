@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -29,8 +30,8 @@ func TestLaterFailureIsExpectedByItsCode(t *testing.T) {
 }
 
 func TestHeaderClaimsNoGeneralCause(t *testing.T) {
-	require.Empty(t, (&guard{cause: narrative.SlowLeader}).describe())
-	require.Empty(t, (&guard{cause: narrative.Unexplained}).describe())
+	require.Empty(t, (&guard{cause: explain.Cause{Class: narrative.SlowLeader}}).describe())
+	require.Empty(t, (&guard{cause: explain.Cause{Class: narrative.Unexplained}}).describe())
 	require.Equal(t, []string{"Cause, as in the original run: a split vote."},
-		(&guard{cause: narrative.SplitVote}).describe())
+		(&guard{cause: explain.Cause{Class: narrative.SplitVote}}).describe())
 }

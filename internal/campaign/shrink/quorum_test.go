@@ -87,3 +87,28 @@ timeline: [{at: 3s, crash: [n2, n3]}]
 		})
 	}
 }
+
+// The join costs the majority as soon as it is in the log, so the cluster never has time for the removal.
+func TestChangeWithoutAMajorityIsNoTask(t *testing.T) {
+	m := shrinkFirstFailure(t, `{duration: 6s, cluster: {check_quorum: true}, timeline: [{at: 1s, crash: n3},
+{at: 2s, join: {nodes: n4, catch_up: false, start: false}}, {at: 3s, remove: n3}],
+expect: [{by: 5s, leader: elected}]}`)
+	require.NotContains(t, string(m.Format()), "remove: ")
+}
+
+func TestPromotionStillCommitsBeforeTheMajorityIsLost(t *testing.T) {
+	m := shrinkFirstFailure(t, `{duration: 8s, cluster: {check_quorum: true},
+timeline: [{at: 500ms, join: {nodes: n4, as: learner}}, {at: 2s, crash: n3}, {at: 3s, join: n4}, {at: 4s, pause: n4},
+{at: 4500ms, remove: n3}], expect: [{by: 7s, members: [n1, n2, n4]}]}`)
+	require.NotContains(t, m.Result.Detail, "learner", "%s", m.Format())
+}
+
+// A shorter loss of the majority would leave an outage that is mostly the client's own timeouts.
+func TestLostMajorityStillExplainsTheOutage(t *testing.T) {
+	m := shrinkFirstFailure(t, `{duration: 6s, cluster: {nodes: 3, late: 1}, clients: {count: 1},
+timeline: [{at: 1s, crash: n2}, {at: 3s, restart: n3}], expect: [{downtime: "< 1s"}]}`)
+	f := parse(t, string(m.Format()))
+	res := f.Run(m.Seeds[0].First, scenarios.Options{})
+	x := f.Again(&res, scenarios.Options{}).Explain()
+	require.Contains(t, x.Summary, "because no node could reach a majority", "%s", m.Format())
+}
