@@ -21,9 +21,6 @@ func (a *Account) addIdle(r *scenarios.Result, plan obligation.Plan) {
 		if o.Remedy == timeline.CutShort && r.Fields.Expected == "" {
 			return true // being late can explain only a missed expectation
 		}
-		if o.Remedy == timeline.VotersInForce {
-			return true // the change has had its effect, and may be why there was no majority to commit it
-		}
 		return o.Kind != obligation.Effect || o.Line == 0 || !o.IsGap() || slices.Contains(symptoms, o.Reason)
 	})
 	for i := range idle {

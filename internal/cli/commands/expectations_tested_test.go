@@ -33,4 +33,8 @@ func TestChangeThatCostsTheQuorumWasTested(t *testing.T) {
 		}
 		require.Contains(t, exits(t, console.ExitViolation, verb+" unheeded.yaml --seed 1"), "was not committed")
 	}
+	for _, flag := range []string{"--details", "--json"} {
+		require.NotContains(t, exits(t, console.ExitViolation, "replay join.yaml --seed 1 "+flag), "was not committed")
+		require.Contains(t, exits(t, console.ExitViolation, "replay unheeded.yaml --seed 1 "+flag), "was not committed")
+	}
 }
