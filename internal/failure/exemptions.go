@@ -47,7 +47,7 @@ func Premises() []Caveat {
 			"While a lagging node keeps gaining, the bound grows by a round trip and a heartbeat per entry. On the " +
 				"wire, on a narrow link, and in a repair or a snapshot transfer, one step in eight rounds is enough. " +
 				"A client's retries count only behind a slow state machine's backlog; if that is hidden, at most one " +
-				"for each earlier request without an answer."},
+				"for each earlier request."},
 		{"lossy-client", "got extra time for a client on a lossy link",
 			"If the clients' link loses messages, the new client gets 40 more timeouts to repeat their failed requests."},
 		{"slow-node", "gave its slow node full speed after a missed deadline",

@@ -24,6 +24,10 @@ type queueing struct {
 	pace time.Duration
 	// showsApplied makes it an [operator.Applier], like a lab.
 	showsApplied bool
+	// answersEarly makes it acknowledge a write without waiting for its state machine.
+	answersEarly bool
+	// slowUntil, unless it is 0, is the time from which new entries take no time.
+	slowUntil time.Duration
 
 	queue    []queued
 	freeAt   time.Duration
@@ -34,6 +38,8 @@ type queued struct {
 	client  nodeenv.ClientID
 	request kv.Request
 	index   raftdef.Index
+	pace    time.Duration
+	served  bool
 }
 
 // attemptSession marks the entries that stand for attempts.
@@ -57,18 +63,29 @@ func (p *queueing) Request(c nodeenv.ClientID, q *kv.Request) {
 	if len(p.queue) == 0 {
 		p.freeAt = p.env.Now()
 	}
-	if p.pace > 0 {
-		p.queue = append(p.queue, queued{c, *q, p.r.Core().Status().LastIndex})
+	if p.pace == 0 {
+		return
 	}
+	next := queued{client: c, request: *q, index: p.r.Core().Status().LastIndex}
+	if p.slowUntil == 0 || p.env.Now() < p.slowUntil {
+		next.pace = p.pace
+	}
+	if p.answersEarly && q.Op != kv.Get {
+		next.served = true
+		p.r.Request(c, q)
+	}
+	p.queue = append(p.queue, next)
 }
 
 func (p *queueing) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	p.tapped.Receive(from, m)
-	for len(p.queue) > 0 && p.env.Now() >= p.freeAt+p.pace {
+	for len(p.queue) > 0 && p.env.Now() >= p.freeAt+p.queue[0].pace {
 		next := p.queue[0]
 		p.queue = p.queue[1:]
-		p.freeAt += p.pace
-		p.r.Request(next.client, &next.request)
+		p.freeAt += next.pace
+		if !next.served {
+			p.r.Request(next.client, &next.request)
+		}
 	}
 }
 
@@ -104,7 +121,7 @@ func TestRetriesGiveAStuckServiceNoTime(t *testing.T) {
 
 	hidden := playQueueing(t, clients, queueing{})
 	require.Equal(t, "progress", hidden.Property, hidden.Line())
-	require.Less(t, hidden.Fields.Bound, lab.Fields.Bound+time.Second, "a heartbeat for each unanswered request")
+	require.Less(t, hidden.Fields.Bound, lab.Fields.Bound+time.Second, "a heartbeat for each earlier request")
 
 	blocked := playQueueing(t, clients, queueing{pace: time.Hour, showsApplied: true})
 	require.Equal(t, lab.ID, blocked.ID, blocked.Line())
@@ -113,12 +130,32 @@ func TestRetriesGiveAStuckServiceNoTime(t *testing.T) {
 
 // The clients leave a backlog. Slower and slower state machines pass, until one needs more than the bound for it.
 func TestSlowStateMachineWorksOffItsBacklog(t *testing.T) {
-	const clients = "{count: 60, rate: 100/s, timeout: 100ms}"
-	for _, showsApplied := range []bool{true, false} {
-		var r scenarios.Result
-		for pace := 40 * time.Millisecond; !slices.Contains(r.Exemptions, "backlog"); pace += 2 * time.Millisecond {
-			r = playQueueing(t, clients, queueing{pace: pace, showsApplied: showsApplied})
-			require.Equal(t, scenarios.Pass, r.Verdict, "%v, %v: %s", showsApplied, pace, r.Line())
-		}
+	const waiting = "{count: 60, rate: 100/s, timeout: 100ms}"
+	const writing = "{count: 6, rate: 100/s, timeout: 100ms, mix: {put: 100%}}"
+	for name, c := range map[string]struct {
+		clients string
+		model   queueing
+	}{
+		"visible":             {waiting, queueing{showsApplied: true}},
+		"hidden":              {waiting, queueing{}},
+		"acknowledged writes": {writing, queueing{answersEarly: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var r scenarios.Result
+			c.model.pace = 40 * time.Millisecond
+			for !slices.Contains(r.Exemptions, "backlog") {
+				r = playQueueing(t, c.clients, c.model)
+				require.Equal(t, scenarios.Pass, r.Verdict, "%v: %s", c.model.pace, r.Line())
+				c.model.pace += 2 * time.Millisecond
+			}
+		})
 	}
+}
+
+// About 80 entries take two seconds each, which is far more than the settings account for.
+func TestVisibleStateMachineSetsItsOwnPace(t *testing.T) {
+	model := queueing{pace: 2 * time.Second, slowUntil: 3 * time.Second, showsApplied: true}
+	r := playQueueing(t, "{count: 4, rate: 100/s, timeout: 100ms}", model)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "backlog")
 }
