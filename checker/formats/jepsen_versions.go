@@ -78,13 +78,15 @@ func parseVersion(v *edn.Value) *int64 {
 
 // addVersions gives a history the operations with their versions.
 func (j *jepsenHistory) addVersions(h *History) {
-	clients, keyName := &clientNames{ids: map[string]uint64{}}, j.keyNames()
+	clients := &clientNames{ids: map[string]uint64{}}
+	keyName := j.keyNames()
 	h.versions = &versionedRegisters{
 		keys: map[string][]versionedOp{}, labels: checker.Labels{Client: clients.name, Value: j.codec.format},
 	}
 	unversioned := 0
 	for i := range j.ops {
-		o, key := &j.ops[i], ""
+		o := &j.ops[i]
+		key := ""
 		if o.key != nil {
 			key = keyName(o.key)
 		}

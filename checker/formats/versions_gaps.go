@@ -167,7 +167,8 @@ func (s *gapSearch) solve() bool {
 		s.best, s.gaveUp = writes, i >= 0
 		return true
 	}
-	open, tried := s.gaps[i].before, map[string]bool{}
+	open := s.gaps[i].before
+	tried := map[string]bool{}
 	defer func() { *open = slot{} }()
 	for _, w := range append([]*versionedOp{{value: writes[i].expect}}, s.uncertain...) {
 		if tried[w.value] {
