@@ -6,17 +6,28 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft/raftdef"
 )
 
 // This file rules out the records that only look like Raft's messages, above all the clients' requests that a node
 // forwards or redirects. A client's /append has the name of an append, and a forwarding node may add its term.
 
 // isClients reports whether a record is a client's request or its response. named is the kind that its label names.
-func (x *extraction) isClients(r *record.Record, named wire.Kind) bool {
+func (x *extraction) isClients(link Link, r *record.Record, named wire.Kind) bool {
 	if x.mapper.isForwarded(r) {
 		return !x.hasLogPosition()
 	}
+	// A leader forwards no request, but may send its heartbeats and its entries by two methods with such names.
+	if !r.Reply && x.leads(link.From) {
+		return false
+	}
 	return named == wire.Append && x.mapper.isNamesake(x.label) && !x.hasLog()
+}
+
+// leads reports whether a node has sent an append in the record's term.
+func (x *extraction) leads(node raftdef.NodeID) bool {
+	sent, _ := x.number(term)
+	return x.mapper.leaders.get(nodeTerm{node, sent})
 }
 
 // isForwarded reports whether a record goes to or comes from a URL of the clients, which has carried no Raft message.

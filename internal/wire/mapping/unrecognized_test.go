@@ -184,6 +184,26 @@ func TestDismissalLeavesOtherKinds(t *testing.T) {
 	require.Len(t, *skips, 1)
 }
 
+func TestDismissalKeepsDecodedHeartbeats(t *testing.T) {
+	run := func(fields map[string]string) []wire.Skip {
+		m, skips := afterStartUp(t, Options{Fields: fields})
+		require.Equal(t, wire.Heartbeat, post(t, m, 1, 2, "/heartbeat", `{"term": 1, "leader": "n1"}`))
+		require.Zero(t, post(t, m, 2, 3, "/hello", `{"term": 1, "lastLogIndex": 4}`))
+		return *skips
+	}
+	skips := run(nil)
+	require.Len(t, skips, 1)
+	require.Contains(t, skips[0].Dismissal, "{pre_vote: none}")
+	require.Empty(t, run(map[string]string{"pre_vote": none}))
+}
+
+func TestLeaderForwardsNoRequest(t *testing.T) {
+	const body = `{"term": 1, "leaderId": "n1"}`
+	m, _ := afterStartUp(t, Options{})
+	require.Zero(t, post(t, m, 2, 1, "/append", body))
+	require.Equal(t, wire.Append, post(t, m, 1, 2, "/append", body))
+}
+
 func TestSecondMethodForEntriesIsDecoded(t *testing.T) {
 	m, _ := afterStartUp(t, Options{ClientPaths: []string{"/log"}})
 	require.Equal(t, wire.Append, post(t, m, 1, 3, "/replicate", `{"term": 1, "entries": []}`))
