@@ -116,6 +116,18 @@ func TestUnclassifiedMessagesInOtherSituations(t *testing.T) {
 	})
 }
 
+// The nodes stop leading and campaigning, and only ping each other, until a much later write wakes them.
+func TestElectionThatAClientCausesRefutesNoStall(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	const dozes = "duration: 4s\nclients: {count: 4, keys: 50, rate: 0/s}\ntimeline: [{at: 2s, burst: 8}]"
+	o := open(t, build(t, "talker")(talkerFile+talkerClient), "-beat=append_entries", "-on-write=doze")
+	eachSeed(t, dozes, o, func(r scenarios.Result) {
+		requireVerdict(t, scenarios.Error, r)
+		require.Regexp(t, "/ping.*no node acts as leader", r.Detail)
+	})
+}
+
 // In a rotation, the node whose turn it is to be cut off is always the latest leader, as it can be with several groups.
 func TestStartupCheckEndsWhileLeadersRotate(t *testing.T) {
 	tier.Require(t, tier.CI)
