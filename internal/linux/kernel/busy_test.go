@@ -40,3 +40,13 @@ func TestGoLoopThatAllocatesIsPreempted(t *testing.T) {
 		require.Regexp(t, `^true \d\d$`, output, "whether a timer of 20 ms has run, and after how many ms, with %v", c)
 	}
 }
+
+func TestOneCycleOfTheGCIsNoLoop(t *testing.T) {
+	tier.Require(t, tier.CI)
+	out := t.TempDir()
+	build(t, "go", "build", "-o", out+"/collect", "testdata/collect.go")
+	n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{Mounts: map[string]string{"/out": out}})
+	output := n.run("/out/collect")
+	t.Log(output)
+	require.Regexp(t, `^([1-4]?\d\n){6}$`, output, "the milliseconds of each cycle")
+}
