@@ -46,7 +46,7 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 		_, err := project.Open(build(t, "talker")(talkerFile), "-spin")
 		require.ErrorContains(t, err, "talker cannot be simulated")
 		require.ErrorContains(t, err, "does not support a program that spins")
-		require.Regexp(t, `spins in a loop .*, in main\.\w+ \(\S*talker/main\.go:\d+\)`, err.Error())
+		require.Regexp(t, `spins in a loop .*, in main\.\w+ \((near )?\S*talker/main\.go:\d+\)`, err.Error())
 	})
 	t.Run("the progress line and an interruption name the phase and the node", func(t *testing.T) {
 		meter, progress := new(activity.Meter), make(chan string)

@@ -17,18 +17,10 @@ import (
 // returns "" for a program that is not written in Go. It may advance the thread.
 func (t *Thread) goCaller(program *os.File) string {
 	const maxFrames = 16
-	if t.goAnchor == 0 {
+	table, shift := t.goSymbols(program)
+	if table == nil {
 		return ""
 	}
-	image, err := elf.NewFile(program)
-	if err != nil {
-		return ""
-	}
-	table := goTable(image, "")
-	if table == nil || table.LookupFunc(goAnchorFunction) == nil {
-		return ""
-	}
-	shift := table.LookupFunc(goAnchorFunction).Entry - t.goAnchor
 	// In a function's prologue, the frame pointers skip its caller. A short loop soon returns to that caller.
 	for range maxLoop {
 		if f := table.PCToFunc(t.regs.IP + shift); f == nil || !isGoRuntime(f.Name) || !t.step() {
@@ -51,6 +43,22 @@ func (t *Thread) goCaller(program *os.File) string {
 		address, pointer = frame.returnAddress-1, frame.previous
 	}
 	return ""
+}
+
+// goSymbols returns a Go program's table of functions or nil, and the distance from an address to its place there.
+func (p *Process) goSymbols(program *os.File) (table *gosym.Table, shift uint64) {
+	if p.goAnchor == 0 {
+		return nil, 0
+	}
+	image, err := elf.NewFile(program)
+	if err != nil {
+		return nil, 0
+	}
+	table = goTable(image, "")
+	if table == nil || table.LookupFunc(goAnchorFunction) == nil {
+		return nil, 0
+	}
+	return table, table.LookupFunc(goAnchorFunction).Entry - p.goAnchor
 }
 
 func isGoRuntime(function string) bool {

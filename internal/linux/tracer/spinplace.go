@@ -17,7 +17,12 @@ import (
 // SpinPlace locates the loop in which the thread was last preempted, as in "in main.main (main.go:12)". It changes
 // nothing in the process.
 func (t *Thread) SpinPlace() string {
-	return t.locate(t.Address(), func(program *os.File) string { return t.ownPlace(program, t.turn) })
+	return t.locate(t.Address(), func(program *os.File) string {
+		if place := t.ownPlace(program, t.turn); place != "" {
+			return place
+		}
+		return t.nearPlace(program, t.turn)
+	})
 }
 
 // traceSpin is like [Thread.SpinPlace] for a loop that cannot be preempted. It advances the thread.
@@ -71,4 +76,20 @@ func (p *Process) ownPlace(program *os.File, states []inproc.Registers) string {
 	}
 	line := table.LineOf(best)
 	return fmt.Sprintf("%s (%s:%d)", table.Functions[table.Sites[best].Function].Name, line.File, line.Number)
+}
+
+// nearPlace locates a Go loop that has no line of its own, or returns "". Where a branch leads to an empty loop, the
+// compiler gives it the line of the preceding instruction.
+func (p *Process) nearPlace(program *os.File, states []inproc.Registers) string {
+	table, shift := p.goSymbols(program)
+	if table == nil {
+		return ""
+	}
+	for i := range states {
+		file, line, function := table.PCToLine(states[i].IP + shift)
+		if function != nil && line > 1 && !isGoRuntime(function.Name) {
+			return fmt.Sprintf("%s (near %s:%d)", function.Name, file, line)
+		}
+	}
+	return ""
 }
