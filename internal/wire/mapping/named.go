@@ -22,12 +22,13 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	request, id := m.findRequest(*link, r, all, groupName)
 	x := extraction{mapper: m, fields: all, label: label, named: named.IsReply(), scripted: r.Scripted, response: r.Reply}
 	// A reply to a decoded request is Raft's, whatever its method.
-	ruledOut := !r.Scripted && (request == nil || !r.Reply) && x.isClients(*link, r, named)
+	isAnswer := request != nil && r.Reply
+	ruledOut := !r.Scripted && !isAnswer && x.isClients(*link, r, named)
 	if !ruledOut {
 		x.kind = m.classify(r, all, label, named, request)
-	}
-	if !ruledOut && x.kind == 0 && named == wire.Heartbeat && m.isLeadersHeartbeat(*link, &x) {
-		x.kind = named
+		if x.kind == 0 && named == wire.Heartbeat && m.isLeadersHeartbeat(*link, &x) {
+			x.kind = named
+		}
 	}
 	message := x.message()
 	switch {
