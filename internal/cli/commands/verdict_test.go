@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
 )
 
 func inDirectoryWithEachVerdict(t *testing.T) {
@@ -55,6 +56,19 @@ func TestLayoutsAgreeOnTheVerdictAndItsReason(t *testing.T) {
 				require.Regexp(t, `\n`+c.want+` \(.*\)\n$`, exits(t, c.code, line), line)
 			}
 		}
+	}
+}
+
+func TestVerdictOfACampaignHasItsReason(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	exits(t, 0, "fuzz --count 4 --shard 1/2 --out half.jsonl")
+	for _, layout := range []string{"", " --details"} {
+		out := exits(t, obligation.Unfinished.ExitCode(), "merge half.jsonl"+layout)
+		require.Regexp(t, `\nINCONCLUSIVE: the campaign has runs left \(.*\)\n$`, out)
+
+		out = exits(t, 0, "fuzz INCOMPLETE.yaml --count 2"+layout)
+		require.Regexp(t, `\nINCOMPLETE: no failure, but the cluster did not work \(.*\)\n$`, out)
+		require.NotContains(t, out, "all passed")
 	}
 }
 
