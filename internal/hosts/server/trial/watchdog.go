@@ -22,6 +22,7 @@ const (
 	callCost, lineCost = 10 * time.Microsecond, 12 * time.Microsecond
 	// loopBudget is the estimated CPU time without news for a cluster that shows signs of a loop: a busy-wait, or
 	// loopLines repeated lines. Any other may compute for longer, but may make only silentCalls system calls.
+	// A user waits that long for the error.
 	loopBudget  = 7 * time.Second
 	loopLines   = 100
 	silentCalls = 1_500_000
