@@ -65,12 +65,15 @@ func (r *versionedRegisters) checkKey(key string, startsAbsent bool, budget int)
 	if c := out.Culprit(); c != nil {
 		c.Partial = c.Partial || len(chain.uncertain) > 0 // only one use of those writes was tried
 		if o := operationAt(ops, c.Operation.Call); o.op == kv.Put {
-			c.Operation.Op, c.Value = kv.Put, r.labels.Value(c.Operation.Value)
+			c.Operation.Op = kv.Put
+			c.Value = r.labels.Value(c.Operation.Value)
 		}
 	}
 	if out.Verdict == checker.VerdictLinearizable && search.gaveUp {
 		out.Verdict, out.Tier = checker.VerdictInconclusive, checker.TierSearch
-		out.Key, out.Operations, out.Steps = key, len(ops), search.steps()
+		out.Key = key
+		out.Operations = len(ops)
+		out.Steps = search.steps()
 		out.From, out.To = ops[0].call, chain.returned[len(chain.returned)-1].ret
 	}
 	return out
@@ -139,7 +142,8 @@ func (r *versionedRegisters) describeWrite(key string, c *checker.Culprit, where
 		text = fmt.Sprintf("key %q: %s", key, text)
 	}
 	rival := slices.IndexFunc(ops, func(other versionedOp) bool {
-		return other.returned && other.op != kv.Get && other.version == o.version && other.call != o.call
+		wrote := other.returned && other.op != kv.Get
+		return wrote && other.version == o.version && other.call != o.call
 	})
 	switch held := strings.Join(c.Possible, " or "); {
 	case rival >= 0:

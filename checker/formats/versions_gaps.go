@@ -107,7 +107,8 @@ func (c *versionChain) findGaps() {
 	for _, o := range c.returned {
 		for version < o.version && len(c.gaps) <= len(c.uncertain) {
 			version++
-			if s := c.at(version); !s.written {
+			s := c.at(version)
+			if !s.written {
 				c.gaps = append(c.gaps, gap{version: version, deadline: o.ret, before: c.at(version - 1), after: s})
 			}
 		}
@@ -164,7 +165,8 @@ func (s *gapSearch) solve() bool {
 	}
 	i := s.firstConflict(writes)
 	if i < 0 || s.steps() > s.budget {
-		s.best, s.gaveUp = writes, i >= 0
+		s.best = writes
+		s.gaveUp = i >= 0
 		return true
 	}
 	open := s.gaps[i].before
@@ -176,7 +178,8 @@ func (s *gapSearch) solve() bool {
 		}
 		tried[w.value] = true
 		*open = slot{value: w.value, known: true}
-		if s.solve() {
+		over := s.solve()
+		if over {
 			return true
 		}
 	}
@@ -199,7 +202,8 @@ func (s *gapSearch) firstConflict(writes []*versionedOp) int {
 func (s *gapSearch) match() []*versionedOp {
 	writes := make([]*versionedOp, len(s.gaps))
 	// owner holds the gap of each write, or -1.
-	owner, visited := slices.Repeat([]int{-1}, len(s.uncertain)), make([]bool, len(s.uncertain))
+	owner := slices.Repeat([]int{-1}, len(s.uncertain))
+	visited := make([]bool, len(s.uncertain))
 	var assign func(i int) bool
 	assign = func(i int) bool {
 		s.compared += len(s.uncertain)
@@ -209,7 +213,8 @@ func (s *gapSearch) match() []*versionedOp {
 					continue
 				}
 				visited[k] = true
-				if !displace || assign(owner[k]) {
+				free := !displace || assign(owner[k])
+				if free {
 					owner[k], writes[i] = i, w
 					return true
 				}
@@ -219,7 +224,8 @@ func (s *gapSearch) match() []*versionedOp {
 	}
 	for i := range s.gaps {
 		clear(visited)
-		if !assign(i) {
+		assigned := assign(i)
+		if !assigned {
 			return writes[:i]
 		}
 	}

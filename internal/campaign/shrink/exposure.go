@@ -204,7 +204,8 @@ func windowOf(sc *script.Scenario, want script.Want, w *watched) window {
 
 // failedRound returns, with absolute times, the first round of a relative expectation that was open at the failure.
 func failedRound(sc *script.Scenario, after script.After, w *watched) script.Want {
-	want, rounds := after.Want, after.Rounds(sc.Timeline)
+	want := after.Want
+	rounds := after.Rounds(sc.Timeline)
 	for _, c := range w.completions {
 		if !slices.ContainsFunc(rounds, func(round script.After) bool { return round.Await == c.Name }) {
 			continue
@@ -282,5 +283,6 @@ func undoes(e *script.Entry, st *scenarios.Started, earlier script.Action, id ra
 		return a.Down && restarts && sameNode
 	}
 	replaces := e.Action.Verb() == earlier.Verb() && script.VerbOf(earlier).Has(script.Lasting)
-	return replaces && sameNode && !e.Trigger.Ends() && st.At > 0
+	forGood := !e.Trigger.Ends() && st.At > 0 // entries at 0s only set the cluster up
+	return replaces && sameNode && forGood
 }

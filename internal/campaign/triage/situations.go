@@ -56,7 +56,8 @@ func isInService(r *scenarios.Result) bool {
 	if kind != nil && (kind.About&failure.Service != 0 || kind == failure.RetryRepeated) {
 		return true
 	}
-	service, site := verdict.ServiceOf(r), signature.InnermostFile(r.Stack)
+	service := verdict.ServiceOf(r)
+	site := signature.InnermostFile(r.Stack)
 	return service != nil && site != "" && slices.Contains(service.Packages, path.Dir(site))
 }
 

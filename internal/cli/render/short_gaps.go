@@ -118,7 +118,9 @@ func printLimits(s console.Streams, exemptions triage.Gaps) {
 		guess := slices.ContainsFunc(failure.Exemptions(), func(c failure.Caveat) bool { return c.Name == g.Name })
 		isFrequent := i == 0 || len(exemptions) == 2
 		mayHideBug := guess || g.Missed == g.Runs
-		if g.Remedy != "" || (len(described) < maxLimits && (isFrequent || mayHideBug)) {
+		hasRoom := len(described) < maxLimits
+		notable := isFrequent || mayHideBug
+		if g.Remedy != "" || (hasRoom && notable) {
 			described = append(described, g.String())
 		} else {
 			named = append(named, fmt.Sprintf("%s in %d", g.Name, g.Missed))

@@ -34,7 +34,8 @@ var configurationCauses = []proposer{
 func completedByNonVoters(q query, leader raftdef.NodeID, replies []recording.Transmission, at int) (
 	outside []recording.Transmission,
 ) {
-	sets, senders := q.VotersOf(leader, at), []raftdef.NodeID{leader}
+	sets := q.VotersOf(leader, at)
+	senders := []raftdef.NodeID{leader}
 	if len(sets) != 1 {
 		return nil
 	}

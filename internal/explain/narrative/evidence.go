@@ -262,7 +262,8 @@ func acknowledgedSend(q query, reply int) (sent int) {
 	for i := q.CausedBy(reply); i >= 0; i-- {
 		e := &q.Events[i]
 		sameLink := e.From == r.Node && e.Node == r.From
-		if !isAppend(e) || !sameLink || e.Term != r.Term || e.Number != r.Number {
+		sameRound := e.Term == r.Term && e.Number == r.Number
+		if !isAppend(e) || !sameLink || !sameRound {
 			continue
 		}
 		sent = q.CausedBy(i)

@@ -25,8 +25,10 @@ func (r *Recorder) noteMajority() {
 	next, lacks := r.findShortfall()
 	s := r.lastOutage()
 	// If one fault ends as the next one starts, the majority has not been back.
-	resumes := s != nil && s.To >= 0 && r.Events[s.To].At == now && r.Events[s.From].At < now
-	switch isOpen := s != nil && s.To < 0; {
+	isOpen := s != nil && s.To < 0
+	endedNow := s != nil && !isOpen && r.Events[s.To].At == now
+	resumes := endedNow && r.Events[s.From].At < now
+	switch {
 	case !lacks && !isOpen:
 		return
 	case !lacks:
@@ -39,7 +41,9 @@ func (r *Recorder) noteMajority() {
 		r.shortfalls = nil
 	}
 	// Nodes that start together do so in several events, and the states between those do not last.
-	if last := len(r.shortfalls) - 1; last >= 0 && r.shortfalls[last].at == now && (lacks || last > 0) {
+	last := len(r.shortfalls) - 1
+	sameInstant := last >= 0 && r.shortfalls[last].at == now
+	if sameInstant && (lacks || last > 0) {
 		r.shortfalls = r.shortfalls[:last]
 	}
 	if lacks {
@@ -82,7 +86,8 @@ func (r *Recorder) findShortfall() (closest shortfall, lacks bool) {
 
 // peersOf returns a node, and the running nodes that are connected to it in both directions now.
 func (r *Recorder) peersOf(id raftdef.NodeID) []raftdef.NodeID {
-	w, peers := r.run.World(), []raftdef.NodeID{id}
+	w := r.run.World()
+	peers := []raftdef.NodeID{id}
 	for i := range r.Nodes {
 		t := &r.Nodes[i]
 		connected := t.ID != id && w.Connected(id, t.ID) && w.Connected(t.ID, id)
@@ -110,7 +115,8 @@ func (r *Recorder) shortfallOf(peers []raftdef.NodeID) (s shortfall) {
 
 // describeShortfalls returns the text of a spell. Its count holds for the whole spell, or is left out.
 func describeShortfalls(all []shortfall) string {
-	most, voters := 0, all[0].voters
+	most := 0
+	voters := all[0].voters
 	for _, s := range all {
 		if s.voters == 0 || s.voters != voters {
 			return words.NoMajority

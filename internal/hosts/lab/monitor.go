@@ -87,7 +87,9 @@ func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) 
 		return found
 	}
 	var index int64
-	if r := report(line); r.matches("applied %d", &index) || r.matches("restored snapshot %d", &index) {
+	r := report(line)
+	applied := r.matches("applied %d", &index) || r.matches("restored snapshot %d", &index)
+	if applied {
 		return server.Applied(max(index, 0))
 	}
 	return nil

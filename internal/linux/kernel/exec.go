@@ -96,8 +96,9 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 			return nil, err
 		}
 	}
+	// The file only adds a source line to a report, so a program that can no longer be read gets an address instead.
 	program.Reopen = func(use func(*os.File)) {
-		if n.Open() != nil {
+		if err := n.Open(); err != nil {
 			return
 		}
 		if file, err := executableFile(n); err == nil {

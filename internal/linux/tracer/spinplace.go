@@ -28,7 +28,11 @@ func (t *Thread) SpinPlace() string {
 // traceSpin is like [Thread.SpinPlace] for a loop that cannot be preempted. It advances the thread.
 func (t *Thread) traceSpin() string {
 	var states []inproc.Registers
-	for len(states) < maxLoop && t.step() {
+	for range maxLoop {
+		stepped := t.step()
+		if !stepped {
+			break
+		}
 		states = append(states, t.regs)
 	}
 	return t.locate(t.regs.IP, func(program *os.File) string {

@@ -96,7 +96,8 @@ func (c *Count) takeExample(o *Obligation, seed uint64, first bool) {
 	worse := o.Ended && !c.Ended || o.OffBy > c.OffBy
 	explains := o.State == NotShown || (o.Reason != "" && c.Reason == "")
 	advises := o.Kind == Exemption && o.Remedy != "" && c.Remedy == ""
-	if first || worse || advises || (c.Missed == 0 && explains) {
+	saysMore := advises || (c.Missed == 0 && explains)
+	if first || worse || saysMore {
 		c.Obligation, c.Seed = *o, seed
 	}
 	c.Need = need

@@ -16,7 +16,7 @@ const (
 	inRange   = "a range of times"
 )
 
-// hints lists what users type from habit, and the text that raftsim wants instead. An unknown key is matched together
+// hints lists habitual spellings, and the text that raftsim wants instead. An unknown key is matched together
 // with its value. The first matching row applies, so a row with an example follows those that reuse the user's value.
 var hints = []struct {
 	place   string

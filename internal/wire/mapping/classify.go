@@ -17,7 +17,7 @@ func (m *Mapper) kindOfName(name string) wire.Kind {
 	}
 	kind = kindOfName(name)
 	if kind != 0 && requestOf(kind) == wire.Heartbeat && m.options.Fields[kindKeys[wire.Heartbeat]] == none {
-		kind = 0
+		kind = 0 // wire.fields has dismissed this method
 	}
 	for k, key := range kindKeys {
 		if matchesLabel(m.options.Fields[key], name) {

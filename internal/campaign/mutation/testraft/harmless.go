@@ -78,7 +78,8 @@ func (n *node) checkPeers() {
 // forwardWrite passes a write on to the leader, if the node has just heard from one. It takes the lock itself.
 func (n *node) forwardWrite(c command) result {
 	n.mu.Lock()
-	host, request := n.leaderID, forwardedWrite{n.term, c.Key, c.Value}
+	host := n.leaderID
+	request := forwardedWrite{n.term, c.Key, c.Value}
 	follows := n.role == follower && time.Since(n.leaderSeen) < 2*n.heartbeat
 	n.mu.Unlock()
 	_, port, err := net.SplitHostPort(n.address)
@@ -86,7 +87,8 @@ func (n *node) forwardWrite(c command) result {
 		return notLeader
 	}
 	var reply forwardedResult
-	if post(n.client, "http://"+net.JoinHostPort(host, port)+"/append", request, &reply) != nil {
+	err = post(n.client, "http://"+net.JoinHostPort(host, port)+"/append", request, &reply)
+	if err != nil {
 		return timedOut // the leader may have received the write
 	}
 	return result{reply.Status, reply.Body}
