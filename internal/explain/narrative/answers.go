@@ -70,7 +70,7 @@ func leaderKnew(f *finder, leader *recording.State, index raftdef.Index, entryTe
 	slices.Sort(holders)
 	holders = slices.Compact(holders)
 	replies := messages{kinds: appendReplies, to: leader.ID, term: leader.Term, reaching: index}
-	support := f.Count(leader.ID, holders, at)
+	support := recording.Count(f.Run, leader.ID, holders, at)
 	if support == recording.Uncertain {
 		return "", ""
 	}

@@ -74,7 +74,7 @@ func (r *Recorder) findShortfall() (closest shortfall, lacks bool) {
 			continue
 		}
 		peers := r.peersOf(id)
-		if r.Reach(id, peers, r.main) != Minority {
+		if Reach(&r.Run, id, peers, r.main) != Minority {
 			return shortfall{}, false
 		}
 		if own := r.shortfallOf(peers); own.reached > closest.reached {

@@ -44,7 +44,7 @@ func TestCount(t *testing.T) {
 		"too few either way": {nodeMembership{config: grown}, nodes{1, 4}, Minority},
 		"a wiped voter":      {nodeMembership{incarnation: raftdef.FirstIncarnation + 1}, nodes{1, 2}, Minority},
 	} {
-		require.Equal(t, c.want, runWith(c.own).Count(1, c.nodes, 0), name)
+		require.Equal(t, c.want, Count(runWith(c.own), 1, c.nodes, 0), name)
 	}
 	require.Nil(t, runWith(nodeMembership{config: grown}).VotersOf(1, 0), "a change is in doubt")
 	require.Len(t, runWith(nodeMembership{config: joint, reported: true}).VotersOf(1, 0), 2)
