@@ -162,6 +162,11 @@ func TestRemovedAndWipedFirstNodeFoundsNoCluster(t *testing.T) {
 	for _, k := range []int{1, 2} { // both nodes have the new configuration
 		s.must(t, k, "put", "key1", "value")
 	}
+	for _, k := range []int{1, 2} { // the leader that removed n1 would send to it for a while
+		s.nodes[k].kill()
+		s.serve(t, k)
+	}
+	s.must(t, 1, "put", "key1", "value")
 	for try := 0; try == 0 || s.nodes[0].logged("becomes leader"); try++ { // a busy machine may call too late
 		require.Less(t, try, 5, "the node founds a cluster")
 		s.wipe(t, 0)
@@ -170,7 +175,7 @@ func TestRemovedAndWipedFirstNodeFoundsNoCluster(t *testing.T) {
 			return slices.ContainsFunc([]string{"founds no cluster", "becomes leader"}, s.nodes[0].logged)
 		})
 	}
-	s.notReady(t, 0, "raftd member add n1")
-	s.must(t, 1, "member", "add", "n1="+s.addresses[0])
+	s.notReady(t, 0, "if it was removed from a running cluster, run: raftd member add n1;")
+	s.must(t, 1, "member", "add", "n1")
 	require.Equal(t, "value\n", s.must(t, 0, "get", "key1"))
 }
