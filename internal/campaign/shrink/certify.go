@@ -172,16 +172,20 @@ func (m *Minimum) head() string {
 	} else {
 		sentences = append(sentences, "It fails with this seed.")
 	}
+	removal := "Removing any timeline entry avoids that"
+	if m.guarded { // an entry that ends a fault stays, although the run also fails without it
+		removal = "Removing any timeline entry makes a fault harsher, changes the cause, or avoids that"
+	}
 	switch {
 	case !m.Minimal:
 		sentences = append(sentences, "The search ran out of budget, so a smaller scenario may exist.")
-	case m.entries > 0 && m.Seeds.Len() > 1:
+	case m.entries == 0:
+	case m.Seeds.Len() == 1:
+		sentences = append(sentences, removal+", perhaps only by changing the timing.")
+	case m.guarded:
+		sentences = append(sentences, removal+".")
+	default:
 		sentences = append(sentences, "Every timeline entry is necessary for this failure.")
-	case m.entries > 0 && m.guarded: // an entry that ends a fault stays, although the run also fails without it
-		sentences = append(sentences,
-			"Removing any timeline entry avoids that or changes its cause, perhaps only by changing the timing.")
-	case m.entries > 0:
-		sentences = append(sentences, "Removing any timeline entry avoids that, perhaps only by changing the timing.")
 	}
 	if labels := script.Activities(m.Scenario.Timeline); len(labels) > 0 {
 		sentences = append(sentences, "Activities that remain: "+strings.Join(labels, ", ")+".")

@@ -213,7 +213,7 @@ func TestHeaderAllowsForAnEntryThatOnlyEndsAFault(t *testing.T) {
 	m := shrinkFirstFailure(t, `{duration: 4s, timeline: [{at: 1s, crash: [n1, n2]}, {at: 2s, restart: [n1, n2]}],
 expect: [{by: 2200ms, leader: elected}]}`)
 	require.Contains(t, string(m.Format()), "restart: ")
-	require.NotContains(t, string(m.Format()), "avoids that,", "the run also fails without the restart")
+	require.NotContains(t, string(m.Format()), "entry avoids that", "the run also fails without the restart")
 }
 
 func TestRandomDelayIsNotRaisedForAnExpectation(t *testing.T) {

@@ -35,3 +35,15 @@ func TestHeaderClaimsNoGeneralCause(t *testing.T) {
 	require.Equal(t, []string{"Cause, as in the original run: a split vote."},
 		(&guard{cause: explain.Cause{Class: narrative.SplitVote}}).describe())
 }
+
+// An entry may stay only because it ends a fault, whatever the number of seeds that fail.
+func TestHeaderOfAGuardedFailureCallsNoEntryNecessary(t *testing.T) {
+	for _, last := range []uint64{1, 10} {
+		m := Minimum{Scenario: &script.Scenario{}, Minimal: true, entries: 2}
+		m.Seeds = script.Seeds{{First: 1, Last: last}}
+		require.NotContains(t, m.head(), "harsher")
+		m.guarded = true
+		require.Contains(t, m.head(), "makes a fault harsher")
+		require.NotContains(t, m.head(), "necessary")
+	}
+}
