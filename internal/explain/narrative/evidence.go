@@ -227,11 +227,12 @@ func lastAcknowledgedRound(q query, leader raftdef.NodeID, at int) int {
 		began int
 	}
 	var rounds []round
+	term := q.Nodes[leader-1].At(at).Term
 	for n := range q.Nodes {
 		id := q.Nodes[n].ID
 		reply := q.lastEvent(-1, at, func(e *event) bool {
 			isReply := e.Kind == recording.Reply || e.Kind == recording.Refusal
-			return isReply && e.Node == leader && e.From == id
+			return isReply && e.Node == leader && e.From == id && e.Term == term
 		})
 		if reply < 0 {
 			continue

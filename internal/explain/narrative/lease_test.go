@@ -1,6 +1,7 @@
 package narrative_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -12,6 +13,14 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
+
+// setThreeVoters makes all nodes of a recorded run voters, and gives a term to the events that have none.
+func setThreeVoters(r *recording.Run, term raftdef.Term) {
+	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
+	for i := range r.Events {
+		r.Events[i].Term = cmp.Or(r.Events[i].Term, term)
+	}
+}
 
 // n2 acknowledges the first round after a sync that the vote request has started, and after the second one arrived.
 func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
@@ -29,7 +38,7 @@ func TestLeaseStartsWithTheAcknowledgedAppend(t *testing.T) {
 		happens{kind: recording.Reply, node: 1, from: 2, cause: 9, number: 1, text: "n1 hears from n2"},
 		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
 	)
-	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
+	setThreeVoters(r, 1)
 	r.Scenario = &script.Scenario{Cluster: script.Cluster{Lease: 4 * time.Millisecond}}
 	kind := failure.LeaseReadUngranted
 	x := narrative.Explain(r, &narrative.Violation{
@@ -54,10 +63,28 @@ func TestLateReplyToAnOldRoundDoesNotAgeTheLease(t *testing.T) {
 		happens{kind: recording.Reply, node: 1, from: 3, cause: 4, number: 1, text: "n1 hears from n3"},
 		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
 	)
-	recording.AddCommitted(r, 0, &raftdef.Configuration{Voters: []raftdef.Member{{ID: 1}, {ID: 2}, {ID: 3}}})
+	setThreeVoters(r, 1)
 	kind := failure.LeaseReadUngranted
 	x := narrative.Explain(r, &narrative.Violation{
 		Property: kind.Check, Code: kind.Code, Event: 7, Fields: failure.Fields{Node: 1, Term: 1},
 	})
 	require.Contains(t, x.Steps[len(x.Steps)-1].Notes, "n1 began its last majority-acknowledged round 5ms earlier")
+}
+
+// n3 has been down since it refused a message in an earlier term.
+func TestReplyOfAnEarlierTermDoesNotHideTheLease(t *testing.T) {
+	leads := []raftdef.Status{{ID: 1, Role: raftdef.Leader, Term: 2}}
+	r := recorded(
+		happens{kind: recording.Refusal, node: 1, from: 3, message: recording.Event{Term: 1}, text: "n3 refuses"},
+		happens{kind: recording.Timer, node: 1, text: "n1 sends round 1", now: leads},
+		happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: 1, text: "n2 gets round 1"},
+		happens{kind: recording.Reply, node: 1, from: 2, cause: 3, number: 1, text: "n1 hears from n2"},
+		happens{kind: recording.Request, node: 1, text: "n1 serves a read"},
+	)
+	setThreeVoters(r, 2)
+	kind := failure.LeaseReadUngranted
+	x := narrative.Explain(r, &narrative.Violation{
+		Property: kind.Check, Code: kind.Code, Event: 5, Fields: failure.Fields{Node: 1, Term: 2},
+	})
+	require.Contains(t, x.Steps[len(x.Steps)-1].Notes, "n1 began its last majority-acknowledged round 3ms earlier")
 }
