@@ -57,7 +57,8 @@ func (m *monitor) checkService(node raftdef.NodeID, line report, faults *fault.R
 	case line.matches("clerk stuck at node %d for %d calls", &f.Peer, &f.Count):
 		e.Kind, f.Text = failure.ClerkStuck, "does not lead"
 	case line.matches("clerk stuck at unreachable node %d for %d calls", &f.Peer, &f.Count):
-		e.Kind, f.Text = failure.ClerkStuck, "it cannot reach"
+		e.Kind = failure.ClerkStuck
+		f.Text = "it has not reached for over 7s" // the length of the guest's outage
 	case line.matches("retried append left %q in %q", &f.Text, &f.Key) && isRepeated(f.Text):
 		e.Kind = failure.RetryRepeated
 	case line.matches("late retry left %q in %q", &f.Text, &f.Key) && isRepeated(f.Text):
