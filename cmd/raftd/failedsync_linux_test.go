@@ -41,6 +41,12 @@ func TestWhatAFailedSyncLeftInMemory(t *testing.T) {
 
 	require.NoError(t, os.Remove(filepath.Join(under, "full")))
 	c.start(t, 0)
+	// Some versions of ext4 return zeros for the blocks of a failed write. Others return EIO until the next mount.
+	if n := c.nodes[0]; !n.startsServing(t) {
+		n.requireExit(t, "could not be read: check the disk")
+		m.back()
+		c.start(t, 0)
+	}
 	s = c.client(t).Session()
 	text, err := s.Get(soon(t), "large")
 	require.NoError(t, err)

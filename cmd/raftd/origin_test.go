@@ -130,6 +130,21 @@ func (n *node) logged(text string) bool {
 	return slices.ContainsFunc(n.lines, func(line string) bool { return strings.Contains(line, text) })
 }
 
+// startsServing waits until the node serves or exits, and reports whether it serves.
+func (n *node) startsServing(t *testing.T) bool {
+	t.Helper()
+	const serves = "serves cluster"
+	eventually(t, "the node serves or exits", func() bool {
+		select {
+		case <-n.ended:
+			return true
+		default:
+			return n.logged(serves)
+		}
+	})
+	return n.logged(serves)
+}
+
 // requireExit checks that the node exits with code 1 and prints the texts.
 func (n *node) requireExit(t *testing.T, texts ...string) {
 	t.Helper()
