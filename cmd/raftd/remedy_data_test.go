@@ -185,7 +185,18 @@ func (m mishap) leftoverDirectory(t *testing.T) {
 	m.rejoin(t, m.k)
 }
 
+// flushAt waits until the disk of node k has every key. A node may apply an entry that only the other two have stored,
+// so it commits a further entry that needs node k.
+func (m mishap) flushAt(t *testing.T, k int) {
+	t.Helper()
+	other := (k + 1) % 3
+	m.stop(t, other)
+	m.must(t, k, "put", "flushed", "value")
+	m.serve(t, other)
+}
+
 func (m mishap) copyElsewhere(t *testing.T) {
+	m.flushAt(t, m.k)
 	backup := m.copyOf(t, m.k)
 	m.serve(t, m.k)
 	m.requireWhole(t, m.k)
@@ -224,6 +235,7 @@ func (m mishap) removedWhileDown(t *testing.T) {
 
 // majorityWiped leaves only n2 with its data.
 func (m mishap) majorityWiped(t *testing.T) {
+	m.flushAt(t, 1)
 	m.wipe(t, 0)
 	m.wipe(t, 2)
 	m.nodes[1].kill() // so that it no longer leads
@@ -246,6 +258,7 @@ func (m mishap) majorityWiped(t *testing.T) {
 
 // majorityLost recovers from the node's backup. n2 then returns with its old directory.
 func (m mishap) majorityLost(t *testing.T) {
+	m.flushAt(t, m.k)
 	backup := m.copyOf(t, m.k)
 	for _, n := range m.nodes {
 		n.kill()
@@ -275,7 +288,7 @@ func TestOlderCopyRemedy(t *testing.T) {
 			s.serve(t, 1, "--election-timeout=1h..2h")
 			for _, k := range []int{0, 2} {
 				older := s.copyOf(t, k)
-				s.serve(t, k)
+				s.serve(t, k, "--election-timeout=1h..2h")
 				s.must(t, 1, "transfer", "n2")
 				s.nodes[2-k].kill() // the next commits need node k, so the leader has its acknowledgements
 				s.must(t, 1, "put", "later", "value")
