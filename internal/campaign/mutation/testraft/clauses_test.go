@@ -47,7 +47,6 @@ func sampledCells(t *testing.T, cells map[string]func(*testing.T), broken map[st
 // A run in which the bug survives must not leave the rule held. The default run then tries further seeds, as this does.
 func TestClauseBugsBreakTheirRules(t *testing.T) {
 	t.Parallel()
-	const seeds = 3
 	broken := map[string]string{}
 	file, cells := buildServer(t), map[string]func(*testing.T){}
 	for _, b := range clause.Breaches() {
@@ -61,22 +60,29 @@ func TestClauseBugsBreakTheirRules(t *testing.T) {
 			cells[b.Bug+"/"+s.String()] = func(t *testing.T) {
 				under, err := server.Open(file, append(flagsFor(s), "-bug="+b.Bug)...)
 				require.NoError(t, err)
+				// Some bugs fail fewer than half of the runs, so they get as many seeds as with --effort thorough.
+				seeds := uint64(20)
+				maySurvive := b.BugSurvives&s != 0
+				if maySurvive {
+					seeds = 3
+				}
 				r := runRule(t, under, b.Rule, 1)
 				for seed := uint64(2); seed <= seeds && r.Verdict == scenarios.Pass; seed++ {
 					require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d: %s", r.Seed, &r.Rules[0])
 					r = runRule(t, under, b.Rule, seed)
 				}
-				if b.BugSurvives&s != 0 && r.Verdict == scenarios.Pass {
-					require.NotEqual(t, rule.Held, r.Rules[0].Outcome())
-					return
-				}
-				require.Equal(t, scenarios.Violation, r.Verdict, "%s: %v", r.Line(), r.Rules)
 				var broken []string
 				for _, one := range r.Split() {
 					if named := assess.BrokenRule(&one); named != nil {
 						broken = append(broken, named.Name)
 					}
 				}
+				// A bug that its rule misses may still fail the final check of progress, which blames no rule.
+				if maySurvive && len(broken) == 0 {
+					require.NotEqual(t, rule.Held, r.Rules[0].Outcome())
+					return
+				}
+				require.Equal(t, scenarios.Violation, r.Verdict, "%s: %v", r.Line(), r.Rules)
 				require.Contains(t, broken, b.Rule, "%s: %s", r.ID, r.Line())
 			}
 		}
