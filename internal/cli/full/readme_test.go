@@ -30,8 +30,8 @@ import (
 //
 //	go test ./internal/cli/full -run TestDocumentsSayWhatWorks/docs/fuzzing.md
 //
-// Every line of a fenced "sh" block is run, and every "go" block is run as a program. A line that ends in a backslash
-// continues on the next one. Comments above a block say more:
+// Every line of a fenced "sh" block is run, and every "go" block is run as a program, or else compiled as a test. A
+// line that ends in a backslash continues on the next one. Comments above a block say more:
 //
 //	<!-- file: my.yaml -->         the block is this file
 //	<!-- exit: 1 -->               its last line must end with this code instead of 0
@@ -306,10 +306,14 @@ func (d *document) check(t *testing.T, b block) {
 			d.command(t, where, line, code)
 		}
 	case "go":
-		file := filepath.Join(d.dir, fmt.Sprintf("line%d.go", b.line))
+		name, command := "line%d.go", "go run "
+		if !strings.Contains(b.text, "package main\n") { // such a test needs the reader's own edit to pass
+			name, command = "line%d_test.go", "go vet "
+		}
+		file := filepath.Join(d.dir, fmt.Sprintf(name, b.line))
 		require.NoError(t, os.WriteFile(file, []byte(b.text), 0o666))
 		d.printed = ""
-		d.command(t, where, "go run "+file, "0")
+		d.command(t, where, command+file, "0")
 	}
 }
 
