@@ -2,7 +2,6 @@ package raft
 
 import (
 	"raftsim/internal/util/arena"
-	"raftsim/internal/util/private"
 )
 
 // messagePool is a core's store of messages that came back.
@@ -25,5 +24,5 @@ func (p *messagePool) get() *Message {
 // setSender makes the pool's messages carry the sender of blank, and return to the pool when they are released.
 func (p *messagePool) setSender(blank Message) {
 	p.Blank, p.Free = blank, make([]*Message, 0, 16)
-	*private.Of(&p.Blank) = &p.Pool
+	p.Blank.SetPool(&p.Pool)
 }

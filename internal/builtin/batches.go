@@ -3,7 +3,6 @@ package builtin
 import (
 	"time"
 
-	"raftsim/internal/util/private"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
@@ -85,7 +84,7 @@ func (b *batched) handle(last bool, input func()) {
 		b.Together(input)
 		return
 	}
-	*private.Of(b.Replica) = true
+	b.BeginBatch()
 	input()
 	if now := b.Core().Role(); now != role && (now != raftdef.Follower || b.Core().Term() == term) {
 		b.Together(func() {})

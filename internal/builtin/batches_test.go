@@ -7,7 +7,6 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/private"
 	"raftsim/sim"
 )
 
@@ -19,7 +18,7 @@ func TestOnlyFuzzBatchesHandlesInputsTogether(t *testing.T) {
 		var previous sim.Event
 		deferred := map[sim.EventKind]bool{}
 		r := verdict.Scenario("", sc, 1, AsDefault(verdict.Options{Each: func(r *verdict.Run, e *sim.Event) {
-			if private.In[bool](r.World().Process(previous.Node)) {
+			if b, ok := r.World().Process(previous.Node).(*batched); ok && b.Batching() {
 				deferred[previous.Kind] = true
 			}
 			previous = *e

@@ -14,7 +14,7 @@ import (
 
 type otherRaft struct{ nodeenv.Process }
 
-func (otherRaft) Core() int { panic("only the built-in core may be asked for") }
+func (otherRaft) Observed() any { return "a method of that name is not enough" }
 
 // A core that the testbed failed to recognize would run without the checks of its state.
 func TestTestbedRunsAndSeesTheBuiltInRaft(t *testing.T) {

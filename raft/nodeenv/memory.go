@@ -2,27 +2,24 @@ package nodeenv
 
 import (
 	"raftsim/internal/util/arena"
-	"raftsim/internal/util/private"
 	"raftsim/raft/raftdef"
 )
 
 // Memory lets many short simulations, one after the other, use the same memory for their replicas and disks. Use it from one goroutine. The
 // zero value is ready, and a nil Memory leaves everything to the garbage collector.
 type Memory struct {
-	builtIn
-	files arena.Arena[byte]
+	// BuiltIn holds the buffers of the built-in Raft, once one of its nodes has booted.
+	BuiltIn interface{ Reset() }
+	files   arena.Arena[byte]
 	// entries backs the logs of cores other than the built-in one.
 	entries arena.Arena[raftdef.Entry]
 }
 
-// builtIn holds the buffers of the built-in Raft, once one of its nodes has booted.
-type builtIn = private.Field[interface{ Reset() }]
-
 // Reset prepares the memory for the next simulation. It invalidates all data from the previous one, except client
 // responses.
 func (m *Memory) Reset() {
-	if buffers := private.Value(m.builtIn); buffers != nil {
-		buffers.Reset()
+	if m.BuiltIn != nil {
+		m.BuiltIn.Reset()
 	}
 	m.files.Reset()
 	m.entries.Reset()

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"raftsim/internal/util/private"
 	"raftsim/raft"
 )
 
@@ -18,11 +17,10 @@ func buffersOf(m *Memory) *buffers {
 	if m == nil {
 		return &buffers{}
 	}
-	field := private.Of(m)
-	if *field == nil {
-		*field = &buffers{core: new(raft.Memory)}
+	if m.BuiltIn == nil {
+		m.BuiltIn = &buffers{core: new(raft.Memory)}
 	}
-	return (*field).(*buffers)
+	return m.BuiltIn.(*buffers)
 }
 
 // Reset is called by [Memory.Reset].
