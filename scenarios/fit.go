@@ -122,5 +122,5 @@ var shippedPaths = func() map[string]string {
 
 // plainText undoes the changes that an editor or a checkout may make to a file.
 func plainText(source []byte) string {
-	return strings.Trim(strings.ReplaceAll(string(source), "\r\n", "\n"), "\ufeff\n")
+	return strings.Trim(strings.ReplaceAll(string(source), "\r\n", "\n"), "\n")
 }

@@ -8,11 +8,11 @@ import (
 )
 
 // topLevelKey finds keys without parsing, because other formats use parts of YAML that a scenario may not.
-var topLevelKey = regexp.MustCompile(`(?m)^\x{feff}?([a-z]+):`)
+var topLevelKey = regexp.MustCompile(`(?m)^([a-z]+):`)
 
 // otherFormat returns an error that names the right flag if an invalid scenario is a server file or a compose file.
 func otherFormat(name string, source []byte) error {
-	keys := topLevelKey.FindAllSubmatch(script.UTF8(source), 100)
+	keys := topLevelKey.FindAllSubmatch(source, 100)
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(keys, func(key [][]byte) bool { return slices.Contains(names, string(key[1])) })
 	}

@@ -5,16 +5,15 @@ package formats
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
 	"slices"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
-
 	"raftsim/checker"
 	"raftsim/internal/util/compressed"
+	"raftsim/internal/util/textfile"
 )
 
 // TransactionError reports a transaction with several operations, which cannot be checked key by key.
@@ -28,9 +27,9 @@ func (e *TransactionError) Error() string {
 		"so use Elle for this workload", e.Text)
 }
 
-// Read reads a history in any supported format, encoded as UTF-8, UTF-16 or UTF-32. It may be compressed with gzip or
-// bzip2, have a terminal's escape sequences in it, and have its lines numbered, as by cat -n or grep -n. Errors include
-// the line number.
+// Read reads a history in any supported format, in UTF-8 or in UTF-16 with a byte-order mark. It may be compressed with
+// gzip or bzip2, have a terminal's escape sequences in it, and have its lines numbered, as by cat -n or grep -n. Errors
+// include the line number.
 func Read(in io.Reader) (*History, error) { return ReadWith(in, Options{}) }
 
 // ReadWithin is like [Read], but returns an error once the heap exceeds memory bytes. 0 means no limit.
@@ -70,6 +69,9 @@ func ReadWith(in io.Reader, o Options) (*History, error) {
 	if err != nil && err != io.EOF {
 		return nil, err
 	}
+	if slices.Contains(begin[:min(len(begin), 4)], 0) {
+		return nil, errors.New("the file is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8")
+	}
 	f := formatOf(begin)
 	h, err := f.read(src)
 	if err != nil {
@@ -98,11 +100,7 @@ func newSource(in io.Reader, o Options) (*source, error) {
 		return nil, err
 	}
 	src := &source{options: o, guard: &guard{in: in, memory: o.Memory}}
-	text, err := utf8Text(src.guard)
-	if err != nil {
-		return nil, err
-	}
-	src.escapes = &escapeFilter{in: text}
+	src.escapes = &escapeFilter{in: bufio.NewReaderSize(textfile.NewReader(src.guard), sniffed)}
 	src.Reader, err = plainLines(bufio.NewReaderSize(src.escapes, sniffed))
 	return src, err
 }
@@ -120,30 +118,6 @@ func plainLines(r *bufio.Reader) (*bufio.Reader, error) {
 		}
 	}
 	return bufio.NewReaderSize(&lineStarts{in: r, numbered: numbered(begin)}, sniffed), nil
-}
-
-// utf8Text returns the input as UTF-8, without a byte-order mark.
-func utf8Text(in io.Reader) (*bufio.Reader, error) {
-	r := bufio.NewReaderSize(in, sniffed)
-	begin, err := r.Peek(4)
-	if err != nil && err != io.EOF {
-		return nil, err
-	}
-	var order unicode.Endianness
-	switch {
-	case bytes.HasPrefix(begin, []byte(byteOrderMark)):
-		_, err := r.Discard(3)
-		return r, err
-	case string(begin) == "\xff\xfe\x00\x00", string(begin) == "\x00\x00\xfe\xff":
-		return bufio.NewReaderSize(utf32.UTF32(utf32.BigEndian, utf32.ExpectBOM).NewDecoder().Reader(r), sniffed), nil
-	case bytes.HasPrefix(begin, []byte("\xff\xfe")), len(begin) == 4 && begin[0] != 0 && begin[1] == 0 && begin[3] == 0:
-		order = unicode.LittleEndian
-	case bytes.HasPrefix(begin, []byte("\xfe\xff")), len(begin) == 4 && begin[0] == 0 && begin[1] != 0 && begin[2] == 0:
-		order = unicode.BigEndian
-	default:
-		return r, nil
-	}
-	return bufio.NewReaderSize(unicode.UTF16(order, unicode.UseBOM).NewDecoder().Reader(r), sniffed), nil
 }
 
 // format is a file format for histories.

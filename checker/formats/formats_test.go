@@ -91,11 +91,8 @@ func TestFormatsAreToldByTheirContent(t *testing.T) {
 
 // saved is a text as editors and systems save it.
 func saved(text string) []string {
-	wide := func(order binary.AppendByteOrder, mark bool) string {
-		var out []byte
-		if mark {
-			out = order.AppendUint16(out, 0xfeff)
-		}
+	wide := func(order binary.AppendByteOrder) string {
+		out := order.AppendUint16(nil, 0xfeff)
 		for _, u := range utf16.Encode([]rune(text)) {
 			out = order.AppendUint16(out, u)
 		}
@@ -103,7 +100,7 @@ func saved(text string) []string {
 	}
 	return []string{
 		text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), strings.ReplaceAll(text, "\n", "\r"), "\n\n" + strings.ReplaceAll(text, "\n", "\n\n") + "\n\n",
-		wide(binary.LittleEndian, true), wide(binary.BigEndian, true), wide(binary.LittleEndian, false), wide(binary.BigEndian, false),
+		wide(binary.LittleEndian), wide(binary.BigEndian),
 	}
 }
 

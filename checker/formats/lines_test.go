@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
@@ -42,11 +44,9 @@ func withNumbers(text, format string, step int) string {
 func TestLineNumbersAndLineEndsDoNotMatter(t *testing.T) {
 	for name, text := range staleReads {
 		want := outcomeOf(t, text)
-		wide, err := utf32.UTF32(utf32.LittleEndian, utf32.UseBOM).NewEncoder().String(text)
-		require.NoError(t, err)
 		variants := []string{
 			strings.Replace(text, "\n", "\r", 1), strings.Replace(strings.ReplaceAll(text, "\n", "\r"), "\r", "\r\n", 1),
-			strings.Replace(text, "\n", "\n"+byteOrderMark, 1), withNumbers(byteOrderMark+text, "%6d\t", 1), wide,
+			strings.Replace(text, "\n", "\n"+byteOrderMark, 1), withNumbers(byteOrderMark+text, "%6d\t", 1),
 			strings.ReplaceAll(withNumbers(text, "%d:", 7), "\n", "\r"),
 		}
 		for _, format := range []string{"%6d\t", "%d:", "%d: ", "%3d ", "%d. ", "%4d | ", "%03d→", "store/history.txt:%d:"} {
@@ -73,4 +73,18 @@ func TestNumberedLinesBeyondTheBuffer(t *testing.T) {
 	text := strings.Repeat("0 :invoke :write 1\n0 :ok :write 1\n", 4000) +
 		"0 :invoke :write \"" + long + "\"\n0 :ok :write \"" + long + "\"\n0 :invoke :read nil\n0 :ok :read 1\n"
 	require.Equal(t, outcomeOf(t, text), outcomeOf(t, withNumbers(text, "%6d\t", 1)))
+}
+
+func TestOtherEncodingsAreRefused(t *testing.T) {
+	for _, other := range []encoding.Encoding{
+		utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), utf32.UTF32(utf32.BigEndian, utf32.UseBOM),
+		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	} {
+		for name, text := range staleReads {
+			encoded, err := other.NewEncoder().String(text)
+			require.NoError(t, err)
+			_, err = Read(strings.NewReader(encoded))
+			require.ErrorContains(t, err, "save it as UTF-8", "%s in %v", name, other)
+		}
+	}
 }

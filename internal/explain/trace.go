@@ -5,14 +5,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"strconv"
 	"strings"
 
 	judge "raftsim/internal/engine/verdict"
-	"raftsim/internal/model/script"
+	"raftsim/internal/util/textfile"
 	"raftsim/sim"
 )
 
@@ -44,21 +43,7 @@ const (
 const maxTraceLine = 16<<20 + len(traceText)
 
 // IsTrace reports whether a text starts with a trace header.
-func IsTrace(text []byte) bool {
-	return bytes.HasPrefix(bytes.TrimPrefix(script.UTF8(text), []byte(byteOrderMark)), []byte(traceForm))
-}
-
-const byteOrderMark = "\ufeff"
-
-// decoded returns a file's contents as UTF-8. PowerShell's redirection writes UTF-16.
-func decoded(file io.Reader) (io.Reader, error) {
-	r := bufio.NewReader(file)
-	if mark, err := r.Peek(2); err != nil || string(mark) != "\xff\xfe" && string(mark) != "\xfe\xff" {
-		return r, nil
-	}
-	text, err := io.ReadAll(r)
-	return bytes.NewReader(script.UTF8(text)), err
-}
+func IsTrace(text []byte) bool { return bytes.HasPrefix(text, []byte(traceForm)) }
 
 // TraceHead holds everything needed to replay a run.
 type TraceHead struct {
@@ -133,11 +118,7 @@ func OpenTrace(path string) (*Trace, error) {
 	if err != nil {
 		return nil, ErrNoTrace // whoever reads it as something else says why
 	}
-	text, err := decoded(file)
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	t := &Trace{path: path, file: file, lines: bufio.NewScanner(text)}
+	t := &Trace{path: path, file: file, lines: bufio.NewScanner(textfile.NewReader(file))}
 	t.lines.Buffer(nil, maxTraceLine)
 	if err := t.readHead(); err != nil {
 		t.Close()
@@ -161,7 +142,7 @@ func (t *Trace) readHead() error {
 	if !t.next() {
 		return ErrNoTrace
 	}
-	switch first := strings.TrimPrefix(t.lines.Text(), byteOrderMark); {
+	switch first := t.lines.Text(); {
 	case first == traceHead:
 	case headless.MatchString(first):
 		return fmt.Errorf("%s: the trace has no header, so its scenario and seed are unknown; "+

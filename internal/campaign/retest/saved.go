@@ -7,12 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
-
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
@@ -23,6 +19,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
+	"raftsim/internal/util/textfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -76,15 +73,6 @@ func (l *Loader) Load(paths []string) (all []Finding, err error) {
 		return nil, err
 	}
 	return append(all, ofCampaigns...), nil
-}
-
-// openText opens a file as UTF-8, whether it has a byte-order mark or is UTF-16, as PowerShell's redirection writes.
-func openText(path string) (io.Reader, io.Closer, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, nil, err
-	}
-	return transform.NewReader(file, unicode.BOMOverride(transform.Nop)), file, nil
 }
 
 // failureFor returns the failure with a check and code, which it adds if there is none.
@@ -164,12 +152,12 @@ type recordedFailure struct {
 
 // readRecords calls each for every line that run --json has printed.
 func readRecords(path string, each func(*record) error) (err error) {
-	text, file, err := openText(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	lines := bufio.NewScanner(text)
+	lines := bufio.NewScanner(textfile.NewReader(file))
 	lines.Buffer(nil, maxRecordLine)
 	n := 1
 	for ; lines.Scan(); n++ {

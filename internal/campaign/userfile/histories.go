@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/util/compressed"
 	"raftsim/internal/util/dirwalk"
-	"raftsim/internal/util/yamlfile"
+	"raftsim/internal/util/textfile"
 )
 
 // HistoryExtensions are the extensions of the files that [Histories] selects. A compressor's may follow.
@@ -152,5 +152,5 @@ func looksLikeHistory(path string) bool {
 		return false
 	}
 	head, _ := io.ReadAll(io.LimitReader(text, glanceSize)) // the start of a damaged file still shows its kind
-	return historyWords.Match(yamlfile.UTF8(head))
+	return historyWords.Match(textfile.Decode(head))
 }

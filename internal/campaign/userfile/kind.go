@@ -16,7 +16,7 @@ import (
 
 	"raftsim/internal/explain"
 	"raftsim/internal/util/compressed"
-	"raftsim/internal/util/yamlfile"
+	"raftsim/internal/util/textfile"
 )
 
 // Kind is a file format. Its value is a noun phrase for messages.
@@ -98,10 +98,11 @@ func recognize(head []byte) Kind {
 	if compressed.Is(head) {
 		return Archive
 	}
-	if explain.IsTrace(head) {
+	text := textfile.Decode(head)
+	if explain.IsTrace(text) {
 		return Trace
 	}
-	text := bytes.TrimSpace(bytes.TrimPrefix(yamlfile.UTF8(head), []byte("\ufeff")))
+	text = bytes.TrimSpace(text)
 	for _, s := range signatures() {
 		if s.start.Match(text) {
 			return s.kind

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
+
+	"raftsim/internal/util/phrase"
 )
 
 // Topic is a group of tables that `raftsim docs NAME` prints.
@@ -149,27 +150,15 @@ var listNumber = regexp.MustCompile(`^\d+\. `)
 func wrapLines(first, indent, text string) string {
 	var b strings.Builder
 	for line := range strings.SplitSeq(text, "\n") {
-		b.WriteString(wrap(first, indent+strings.Repeat(" ", len(listNumber.FindString(line))), line))
+		number := listNumber.FindString(line)
+		b.WriteString(wrap(first+number, indent+strings.Repeat(" ", len(number)), line[len(number):]))
 		first = indent
 	}
 	return b.String()
 }
 
-// wrap breaks text into lines. The first line starts with first, and the others with indent.
+// wrap breaks text into lines. The first line starts with first, and the others with indent, which is as wide.
 func wrap(first, indent, text string) string {
-	var b strings.Builder
-	line, empty := first, true
-	for word := range strings.FieldsSeq(text) {
-		switch {
-		case empty:
-			line += word
-		case utf8.RuneCountInString(line+" "+word) > lineWidth:
-			b.WriteString(line + "\n")
-			line = indent + word
-		default:
-			line += " " + word
-		}
-		empty = false
-	}
-	return b.String() + strings.TrimRight(line, " ") + "\n"
+	lines := phrase.BreakLine(strings.Join(strings.Fields(text), " "), lineWidth-len(indent))
+	return strings.TrimRight(first+strings.Join(lines, "\n"+indent), " ") + "\n"
 }

@@ -79,7 +79,7 @@ func PrintGaps(s console.Streams, m *mutant.Flag, gaps triage.Gaps, d obligation
 // namesInALine lists at least two names, and as many as fit a line. It counts the others.
 func namesInALine(names []string) string {
 	text := phrase.And(names)
-	for n := min(len(names)-1, maxNamed); n > 1 && console.ColumnsOf(text) > console.ScreenColumns-labelColumns; n-- {
+	for n := min(len(names)-1, maxNamed); n > 1 && phrase.ColumnsOf(text) > console.ScreenColumns-labelColumns; n-- {
 		text = phrase.First(names, n)
 	}
 	return text
@@ -98,7 +98,7 @@ func (g gapLine) print(s console.Streams, m *mutant.Flag) {
 		step = "try more seeds: " + s.ForUser(m.With(g.Command))
 	}
 	if both := text + " (" + step + ")"; step != "" && !strings.Contains(step, "\n") &&
-		console.ColumnsOf(both) <= console.ScreenColumns-labelColumns {
+		phrase.ColumnsOf(both) <= console.ScreenColumns-labelColumns {
 		text, step = both, ""
 	}
 	PrintItem(s, label, text)

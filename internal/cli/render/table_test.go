@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -29,11 +30,11 @@ func TestListOfChecksIsWrapped(t *testing.T) {
 	}
 	var checks triage.Account
 	checks.Add(&scenarios.Result{Obligations: plan})
-	require.Greater(t, console.ColumnsOf(checks.Summary()), console.ScreenColumns)
+	require.Greater(t, phrase.ColumnsOf(checks.Summary()), console.ScreenColumns)
 	var out strings.Builder
 	printChecks(console.Streams{Out: &out, Unchecked: new(false)}, &checks, checks.Gaps())
 	for line := range strings.SplitSeq(out.String(), "\n") {
-		require.LessOrEqual(t, console.ColumnsOf(line), console.ScreenColumns)
+		require.LessOrEqual(t, phrase.ColumnsOf(line), console.ScreenColumns)
 	}
 }
 

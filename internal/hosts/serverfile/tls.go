@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/yamlfile"
+	"raftsim/internal/util/textfile"
 )
 
 // TLS configures the connections to https URLs, and to the addresses under client. Paths are relative to the file.
@@ -70,5 +70,5 @@ func (v validator) readPEM(path Text) []byte {
 		return nil
 	}
 	// Each file of a chain may have brought its own mark.
-	return append([]byte{}, bytes.ReplaceAll(yamlfile.Plain(data), []byte("\ufeff"), nil)...)
+	return append([]byte{}, bytes.ReplaceAll(textfile.Decode(data), []byte("\ufeff"), nil)...)
 }

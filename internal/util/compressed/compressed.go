@@ -4,6 +4,8 @@ package compressed
 import (
 	"bufio"
 	"bytes"
+	"compress/bzip2"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -44,6 +46,12 @@ var (
 		{name: "tar", magic: "ustar  \x00", offset: 257},
 	}
 )
+
+// NewGzipReader is the [Decoder] of gzip.
+func NewGzipReader(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) }
+
+// NewBzip2Reader is the [Decoder] of bzip2.
+func NewBzip2Reader(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil }
 
 // RegisterZstd enables zstd, and must be called during initialization. This package does not import a decoder, because
 // the module of every adapter would then depend on it.

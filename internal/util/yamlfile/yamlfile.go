@@ -10,6 +10,8 @@ import (
 	"io"
 	"strings"
 
+	"raftsim/internal/util/textfile"
+
 	"go.yaml.in/yaml/v4"
 )
 
@@ -60,7 +62,7 @@ func (f Format) Parse(src []byte) (File, *Error) {
 		return File{}, &Error{Line: 1, Column: 1, What: fmt.Sprintf(
 			"the file is larger than %d MiB; expected a %s in YAML", MaxSize>>20, f.Name)}
 	}
-	file := File{Text: bytes.TrimPrefix(UTF8(src), []byte(byteOrderMark))}
+	file := File{Text: textfile.Decode(src)}
 	file.Lines = strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(file.Text)), "\n")
 	if err := f.checkCharacters(file.Lines); err != nil {
 		return file, err

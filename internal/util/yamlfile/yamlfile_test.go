@@ -12,6 +12,8 @@ import (
 
 var plain = Format{Name: "sample"}
 
+const byteOrderMark = "\ufeff"
+
 func utf16Of(order binary.AppendByteOrder, text string) string {
 	var out []byte
 	for _, unit := range utf16.Encode([]rune(byteOrderMark + text)) {

@@ -15,7 +15,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"raftsim/internal/util/quietinit"
-	"raftsim/internal/util/yamlfile"
+	"raftsim/internal/util/textfile"
 	"raftsim/internal/wire/record"
 )
 
@@ -39,7 +39,7 @@ type Decoder struct {
 // Load compiles and initializes a decoder. Errors begin with the file's name and, if there is one, the line.
 func Load(file string, source []byte) (*Decoder, error) {
 	options := &syntax.FileOptions{While: true, Set: true}
-	tree, err := options.Parse(file, yamlfile.Plain(source), 0)
+	tree, err := options.Parse(file, textfile.Decode(source), 0)
 	if err != nil {
 		return nil, adviseBytes(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestOnlyZerosMayFollowTheLastMember(t *testing.T) {
+func TestNothingMayFollowTheLastMember(t *testing.T) {
 	var gzipped strings.Builder
 	w := gzip.NewWriter(&gzipped)
 	_, err := io.WriteString(w, "text")
@@ -27,12 +27,10 @@ func TestOnlyZerosMayFollowTheLastMember(t *testing.T) {
 	}
 	zeros := strings.Repeat("\x00", 10240)
 	for name, member := range map[string]string{"gzip": gzipped.String(), "bzip2": string(bzipped)} {
-		for _, padding := range []int{0, 2, 9, len(zeros)} {
-			text, err := read(member + member + zeros[:padding])
-			require.NoError(t, err, "%s with %d zeros", name, padding)
-			require.Equal(t, "texttext", string(text))
-		}
-		for i, tail := range []string{"x", "x" + zeros, zeros + "x", zeros + member, member[:14], member[:14] + zeros} {
+		text, err := read(member + member)
+		require.NoError(t, err, name)
+		require.Equal(t, "texttext", string(text))
+		for i, tail := range []string{"x", zeros, zeros + member, member[:14], member[:14] + zeros} {
 			_, err := read(member + tail)
 			require.ErrorContains(t, err, name+" data is truncated or corrupt", "tail %d", i)
 		}
