@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/campaign/mutation/switched"
+	"raftsim/internal/selftest/switched"
 	"raftsim/scenarios"
 )
 

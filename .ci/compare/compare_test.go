@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/mutation/switched"
+	"raftsim/internal/selftest/switched"
 )
 
 func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {

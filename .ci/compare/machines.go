@@ -14,7 +14,7 @@ import (
 type table struct{ module, dir, test string }
 
 var tables = []table{
-	{".", "internal/engine/application/correct", "TestCorrectMachines"},
+	{".", "internal/selftest/machines", "TestCorrectMachines"},
 	{"scenarios/subjects/hashicorp", "internal/fsmtable", "TestCorrectFSMs"},
 }
 

@@ -52,7 +52,7 @@ const (
 )
 
 // habitsDir is a correct stepped core. Both builds get this tree's copy.
-const habitsDir = "./scenarios/subjects/internal/habits"
+const habitsDir = "./internal/selftest/habits"
 
 func core(habits string) subject { return subject{program: "habits", habits: habits, tests: basic} }
 

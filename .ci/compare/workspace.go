@@ -53,7 +53,7 @@ func newWorkspace(ctx context.Context, dir, release string) (*workspace, error) 
 		}
 	}
 	fmt.Printf("building %s and this tree\n", release)
-	const testRaft, small = "./" + mutationDir + "/testraft", "./scenarios/subjects/small/cmd/raftsim-small"
+	const testRaft, small = "./internal/selftest/testraft", "./scenarios/subjects/small/cmd/raftsim-small"
 	archive := filepath.Join(dir, "source.tar")
 	commands := [][]string{
 		{"git", "archive", "--prefix=source/", "-o", archive, release},

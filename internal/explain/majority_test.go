@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"

@@ -9,7 +9,7 @@ type Caveat struct {
 }
 
 // Caveats returns every caveat. A test of the reference fails if the source uses a name that is not among them, and
-// each name in use needs a correct and a broken subject in internal/cli/commands/exemptions.
+// each name in use needs a correct and a broken subject in internal/selftest/exemptions.
 func Caveats() []Caveat { return slices.Concat(Premises(), MissingEvidence(), Exemptions(), Retired()) }
 
 // Premises returns the conditions that are part of a check's own statement. The first nine are the premise, the

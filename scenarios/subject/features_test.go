@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/generate"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"

@@ -142,7 +142,7 @@ func TestStagesShareTheWorkers(t *testing.T) {
 func TestScheduleOfAServer(t *testing.T) {
 	tier.Require(t, tier.CI)
 	nativetest.Require(t)
-	const source = "../mutation/testraft"
+	const source = "../../selftest/testraft"
 	dir := t.TempDir()
 	nativetest.Build(t, filepath.Join(dir, "testraft"), source)
 	text, err := os.ReadFile(source + "/server.yaml")

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/campaign/mutation/switched"
 	"raftsim/internal/campaign/recall"
+	"raftsim/internal/selftest/switched"
 	"raftsim/internal/util/tier"
 )
 

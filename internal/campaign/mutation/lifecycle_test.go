@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/mutation/lifecycle"
-	"raftsim/internal/campaign/mutation/switched"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/lifecycle"
+	"raftsim/internal/selftest/switched"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/campaign/mutation/switched"
+	"raftsim/internal/selftest/switched"
 	"raftsim/internal/util/tier"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/internal/campaign/mutation/wiretrial"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/wiretrial"
 	"raftsim/internal/util/tier"
 )
 
@@ -31,7 +31,7 @@ func TestWireChecksAlone(t *testing.T) {
 	}
 	c, err := Open(".")
 	require.NoError(t, err)
-	c.program = "./internal/campaign/mutation/wiretrial/cmd"
+	c.program = "./internal/selftest/wiretrial/cmd"
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	if *wireRuns == 0 {

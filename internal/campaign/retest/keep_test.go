@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"

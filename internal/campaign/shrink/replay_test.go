@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/narrative"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )

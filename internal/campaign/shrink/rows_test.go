@@ -12,12 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v4"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/template"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )

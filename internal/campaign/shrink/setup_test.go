@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 )
 
 func TestEntriesThatSetTheClusterUpAreNoFaults(t *testing.T) {

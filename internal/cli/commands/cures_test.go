@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/guard"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"

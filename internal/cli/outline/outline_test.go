@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/cli/outline"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/child"
-	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"

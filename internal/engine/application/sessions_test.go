@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/child"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"

@@ -18,5 +18,5 @@
 // A result names each part of the premise, the healing and the bound that came into play; see [Exemption].
 //
 // settle.go is the wait that precedes the expectations of the end, and fails no stall. livelock.go reports a stall
-// early if the nodes retry too fast for the bound to be reached. The tests need whole runs, and are in package verdict.
+// early if the nodes retry too fast for the bound to be reached.
 package progress

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"

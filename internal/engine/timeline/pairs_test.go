@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/selftest/scenariotest"
 )
 
 // The pairs with an action for servers run with the test Raft.

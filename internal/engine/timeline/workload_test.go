@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/kv"
 	"raftsim/scenarios"
 	"raftsim/sim"

@@ -7,9 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 
@@ -153,7 +154,7 @@ func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
 	} {
 		require.Regexp(t, c.want, accountOf(t, c.text, scenarios.Options{}).Availability.String(), c.text)
 	}
-	hidden := accountOf(t, twoClients, hiding(scenariotest.Breaking(scenariotest.Broken{})))
+	hidden := accountOf(t, twoClients, scenariotest.Hiding(scenariotest.Breaking(scenariotest.Broken{})))
 	require.Regexp(t, `^longest without a write`, hidden.Availability.String())
 	require.NotContains(t, hidden.Availability.String(), "leader")
 }
@@ -236,4 +237,38 @@ func TestScriptMayAssertThatNoNodeLeads(t *testing.T) {
 		require.False(t, a.Dead())
 		require.NotEmpty(t, a.NotWorking(), "the result is still incomplete")
 	}
+}
+
+func TestSettingsThatAllowNoElectionAreNamed(t *testing.T) {
+	for settings, names := range map[string]string{
+		"network: {latency: 160ms..200ms}":                            "150ms..300ms and latency 160ms..200ms",
+		"network: {latency: 1ms, tail: {share: 100%, delay: 400ms}}":  "150ms..300ms and latency 1ms plus a tail of 400ms",
+		"cluster: {election_timeout: 200ms}\nnetwork: {latency: 9ms}": "200ms and latency 9ms",
+
+		"cluster: {nodes: 2}\nnetwork: {links: [{from: n1, to: n2, latency: 1s}]}": "150ms..300ms and latency 1s",
+	} {
+		for _, o := range []scenarios.Options{{}, scenariotest.Hiding(scenariotest.Breaking(scenariotest.Broken{}))} {
+			text := "duration: 1s\nclients: {count: 1}\n" + settings
+			r := scenariotest.Play(t, "origin: fuzz\n"+text+"\nexpect: {liveness: {within: 3s}}", o)
+			require.Equal(t, scenarios.Inconclusive, r.Verdict, text)
+			require.Contains(t, r.Detail, "election_timeout "+names)
+
+			outcome, notes := outcomeOf(t, text, 1, o)
+			require.Equal(t, obligation.Pass, outcome, notes)
+			require.Contains(t, notes, "a working cluster: with election_timeout "+names)
+		}
+	}
+}
+
+func TestShortSessionsAreNoStall(t *testing.T) {
+	accountOf(t, "cluster: {reads: index, session_ttl: 10ms}\nnetwork: {latency: 10ms..20ms}\n"+twoClients+
+		"expect: {liveness: core}", scenarios.Options{})
+}
+
+func TestSessionsThatAlwaysExpireAreBlamedOnTheSetting(t *testing.T) {
+	const text = "cluster: {reads: index, session_ttl: 10ms}\nnetwork: {latency: 30ms}\n" + twoClients
+	require.Contains(t, accountOf(t, text, scenarios.Options{}).NotWorking(), "session_ttl 10ms")
+	r := runUserFile(t, "duration: 2s\n"+text+"expect: {liveness: core}")
+	require.Equal(t, scenarios.Inconclusive, r.Verdict)
+	require.Contains(t, r.Detail, "session_ttl 10ms")
 }

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
@@ -21,13 +21,6 @@ import (
 )
 
 const withHistory = "duration: 3s\ncluster: {nodes: 3}" + scenariotest.Clients + "expect: [history: linearizable]\n"
-
-func failureIDs(r scenarios.Result) (ids []string) {
-	for _, one := range r.Split() {
-		ids = append(ids, one.ID)
-	}
-	return ids
-}
 
 // reporting returns options under which each code is reported once, 10 ms apart.
 func reporting(codes ...string) scenarios.Options {
@@ -42,7 +35,7 @@ func reporting(codes ...string) scenarios.Options {
 
 func TestReportedFailuresDoNotEndTheRun(t *testing.T) {
 	r := scenariotest.Play(t, withHistory, reporting("a", "b", "a"))
-	require.Equal(t, []string{"assertion/a", "assertion/b"}, failureIDs(r))
+	require.Equal(t, []string{"assertion/a", "assertion/b"}, scenariotest.FailureIDs(r))
 	require.Equal(t, 10*time.Millisecond, r.At)
 	require.GreaterOrEqual(t, r.Virtual, 3*time.Second)
 	require.NotNil(t, r.Linearizability)
@@ -50,7 +43,7 @@ func TestReportedFailuresDoNotEndTheRun(t *testing.T) {
 	o := reporting("a", "b", "c")
 	o.Failure = "assertion/b"
 	r = scenariotest.Play(t, withHistory, o)
-	require.Equal(t, []string{"assertion/b", "assertion/a"}, failureIDs(r))
+	require.Equal(t, []string{"assertion/b", "assertion/a"}, scenariotest.FailureIDs(r))
 	require.Equal(t, 20*time.Millisecond, r.Virtual)
 }
 
@@ -59,7 +52,7 @@ func TestTooManyDistinctFailuresEndTheRun(t *testing.T) {
 	for i := range 200 {
 		codes = append(codes, fmt.Sprint("code-", i))
 	}
-	require.Len(t, failureIDs(scenariotest.Play(t, withHistory, reporting(codes...))), 101)
+	require.Len(t, scenariotest.FailureIDs(scenariotest.Play(t, withHistory, reporting(codes...))), 101)
 }
 
 func TestExpectedViolationHidesNoOtherFailure(t *testing.T) {
@@ -91,11 +84,11 @@ func TestRunContinuesAfterAKnownExit(t *testing.T) {
 		}
 		return replica.New(o)(id, lyingEnv{env})
 	}}
-	require.Equal(t, []string{"no-panic/boot-refused"}, failureIDs(scenariotest.Play(t, withHistory, o)))
+	require.Equal(t, []string{"no-panic/boot-refused"}, scenariotest.FailureIDs(scenariotest.Play(t, withHistory, o)))
 
 	boots, o.Continue = 0, []string{"no-panic/boot-refused"}
 	r := scenariotest.Play(t, withHistory, o)
-	require.Equal(t, []string{"no-panic/boot-refused", "linearizability/wrong-read"}, failureIDs(r))
+	require.Equal(t, []string{"no-panic/boot-refused", "linearizability/wrong-read"}, scenariotest.FailureIDs(r))
 	require.Equal(t, 4, boots, "the node is restarted three times")
 	require.Contains(t, r.NotJudged, "progress: availability after the failure no-panic/boot-refused")
 }
@@ -128,7 +121,7 @@ func TestKnownExitHidesNoOtherExit(t *testing.T) {
 			next = c.later
 			return nil, err
 		}
-		require.Len(t, failureIDs(scenariotest.Play(t, withHistory, o)), c.failures, name)
+		require.Len(t, scenariotest.FailureIDs(scenariotest.Play(t, withHistory, o)), c.failures, name)
 	}
 }
 
@@ -138,14 +131,14 @@ func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 	stall := scenariotest.Play(t, text, o)
 	require.Equal(t, script.Progress, stall.Property)
 	o.Continue = []string{script.Progress}
-	require.Equal(t, []string{stall.ID, "unchecked/cannot-check"}, failureIDs(scenariotest.Play(t, text, o)),
+	require.Equal(t, []string{stall.ID, "unchecked/cannot-check"}, scenariotest.FailureIDs(scenariotest.Play(t, text, o)),
 		"the missing commits may follow from the stall, so they are not shown")
 
 	o.Continue, o.Start = []string{script.Progress, "assertion/former"}, func(w *sim.World) {
 		fields := failure.Fields{CodesWas: []string{"assertion/former"}}
 		w.At(0, func() { w.Report(&failure.Kind{Check: script.Assertion, Code: "current"}, fields) })
 	}
-	require.Contains(t, failureIDs(scenariotest.Play(t, text, o)), "unchecked/cannot-check", "a former code is known too")
+	require.Contains(t, scenariotest.FailureIDs(scenariotest.Play(t, text, o)), "unchecked/cannot-check", "a former code is known too")
 }
 
 func TestHiddenAbortStillChecksTheHistorySoFar(t *testing.T) {
@@ -161,7 +154,7 @@ func TestHiddenAbortStillChecksTheHistorySoFar(t *testing.T) {
 		})
 	}
 	r := scenariotest.Play(t, withHistory, o)
-	require.Equal(t, []string{"no-panic/halt", "linearizability/wrong-read"}, failureIDs(r))
+	require.Equal(t, []string{"no-panic/halt", "linearizability/wrong-read"}, scenariotest.FailureIDs(r))
 	require.Equal(t, 2*time.Second, r.Virtual)
 }
 
@@ -174,7 +167,7 @@ func TestKnownPanicStillChecksTheHistorySoFar(t *testing.T) {
 	}}
 	o.Continue = []string{"no-panic/panic"}
 	r := scenariotest.Play(t, withHistory+"timeline: [{during: 2s..2500ms, crash: n1}]", o)
-	require.ElementsMatch(t, []string{"no-panic/panic", "linearizability/wrong-read"}, failureIDs(r))
+	require.ElementsMatch(t, []string{"no-panic/panic", "linearizability/wrong-read"}, scenariotest.FailureIDs(r))
 }
 
 func TestFailureListsTheFaultsThatATestHasInjectedBeforeIt(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 

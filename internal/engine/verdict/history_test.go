@@ -11,10 +11,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/kv"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -208,10 +208,10 @@ func TestUndecidedFinalReadsAreAGapUnlessAskedFor(t *testing.T) {
 		"timeline: [{at: 900ms, crash: all}]\n"
 	const asked = text + "expect: {history: linearizable}"
 	o := scenarios.Options{HistoryBudget: 1, Each: emptyFinalAnswers}
-	requireAllPass(t, healed(t, 5, asked, scenarios.Options{HistoryBudget: 1}))
-	requireAllPass(t, healed(t, 5, text, o))
+	scenariotest.RequireAllPass(t, scenariotest.Healed(t, 5, asked, scenarios.Options{HistoryBudget: 1}))
+	scenariotest.RequireAllPass(t, scenariotest.Healed(t, 5, text, o))
 	undecided := func(r scenarios.Result) bool { return r.Verdict == scenarios.Inconclusive }
-	require.True(t, slices.ContainsFunc(healed(t, 5, asked, o), undecided))
+	require.True(t, slices.ContainsFunc(scenariotest.Healed(t, 5, asked, o), undecided))
 }
 
 func TestFinalReadsCountForNothingElse(t *testing.T) {

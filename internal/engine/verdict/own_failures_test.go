@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
@@ -17,7 +17,7 @@ import (
 // withTap returns the options for tapped nodes that ignore a message if a function with access to the tap says so.
 func withTap(ignore func(*wire.Tap, *raftdef.Message) bool) scenarios.Options {
 	var world *sim.World
-	o := onTheWire(func(m *raftdef.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
+	o := scenariotest.OnTheWire(func(m *raftdef.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
 	o.Start = func(w *sim.World) { world = w }
 	return o
 }
@@ -34,7 +34,7 @@ func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
 	for have, want := range map[capability.Capability]scenarios.Verdict{
 		0: scenarios.Violation, capability.Sandboxed: scenarios.Error,
 	} {
-		o := onTheWire(func(*raftdef.Message) bool { panic("elsewhere") })
+		o := scenariotest.OnTheWire(func(*raftdef.Message) bool { panic("elsewhere") })
 		o.Subject.Declared.Have |= have
 		require.Equal(t, want, scenariotest.Play(t, scenario, o).Verdict)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
@@ -17,9 +17,9 @@ import (
 func TestWritesThatNoAppendCarriesAreReported(t *testing.T) {
 	for _, hidden := range []bool{false, true} {
 		none := func(*raftdef.Message) bool { return false }
-		o := onTheWire(none)
+		o := scenariotest.OnTheWire(none)
 		if hidden {
-			o = announcing(none, func(time.Duration, int64) int64 { return withoutEntries })
+			o = scenariotest.Announcing(none, func(time.Duration, int64) int64 { return scenariotest.WithoutEntries })
 			o.Blind = true // the replies acknowledge entries that were never seen
 		}
 		o.Subject.Declared.Have |= capability.KeyValue

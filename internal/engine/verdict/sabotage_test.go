@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"

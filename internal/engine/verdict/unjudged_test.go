@@ -6,40 +6,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft/kv"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
-	"raftsim/raft/wal"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
-// closed is the shipped replica as far as messages, timers, disk and clients tell: it shows nothing of itself.
-type closed struct{ r *replica.Replica }
-
-func (c closed) Receive(from raftdef.NodeID, m nodeenv.Message) { c.r.Receive(from, m.(mute).Message) }
-func (c closed) Timer(t nodeenv.TimerID)                        { c.r.Timer(t) }
-func (c closed) Synced(t wal.SyncTicket, err error)             { c.r.Synced(t, err) }
-func (c closed) Request(from nodeenv.ClientID, q *kv.Request)   { c.r.Request(from, q) }
-
-// mute is a message that does not say what it means.
-type mute struct{ nodeenv.Message }
-
-type muteEnv struct{ nodeenv.Env }
-
-func (e muteEnv) Send(to raftdef.NodeID, m nodeenv.Message) { e.Env.Send(to, mute{m}) }
-
-func closedBoot(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
-	p, err := replica.New(o)(id, muteEnv{env})
-	r, _ := p.(*replica.Replica)
-	return closed{r}, err
-}
-
 // A Raft that shows nothing is judged by what its clients see; what could not be judged is named, and is no violation.
 func TestWhatIsNotShownIsNotJudged(t *testing.T) {
-	o := scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: closedBoot}}
+	o := scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: scenariotest.ClosedBoot}}
 	const crash = "duration: 6s\ntimeline: [{during: 2s..4s, crash: leader}]\nexpect: [{always: safety}, {history: linearizable}, {by: 2s, leader: elected}, {by: 4s, leader: elected}, {replicas: identical}]"
 	r := scenariotest.Play(t, crash+scenariotest.Writers, o)
 	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())

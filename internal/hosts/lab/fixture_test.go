@@ -87,7 +87,7 @@ func (l layout) write(t *testing.T, edits ...string) string {
 	if strings.HasPrefix(l.Prefix, "6.") {
 		files["go.mod"] = "module " + strings.TrimSuffix(l.Prefix, "/") + "\n\ngo 1.21\n"
 	}
-	sources, err := parseDir("../../campaign/mutation/testraft")
+	sources, err := parseDir("../../selftest/testraft")
 	require.NoError(t, err)
 	for _, f := range sources {
 		text := strings.Replace(f.text, "\npackage main", "\npackage raft", 1)

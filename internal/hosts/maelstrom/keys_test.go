@@ -3,7 +3,7 @@ package maelstrom_test
 import (
 	"testing"
 
-	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/selftest/scenariotest"
 )
 
 func TestEveryKeyTakesEffectOrIsReported(t *testing.T) {

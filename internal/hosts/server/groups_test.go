@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"

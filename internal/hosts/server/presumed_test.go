@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 )
 
 func TestFailureNamesTheDefaultForMOVED(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 )
 

@@ -24,7 +24,7 @@ func TestSuiteRunsAComposeProject(t *testing.T) {
 	t.Setenv("CGO_ENABLED", "0")
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "testraft")
-	nativetest.Build(t, binary, "raftsim/internal/campaign/mutation/testraft")
+	nativetest.Build(t, binary, "raftsim/internal/selftest/testraft")
 	t.Setenv(image.SourcesVariable, imagetest.Save(t, imagetest.Image{
 		Tags: []string{"testraft:latest"}, Config: image.Config{Entrypoint: []string{"/testraft"}},
 		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "testraft", binary))},

@@ -10,13 +10,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 )
 

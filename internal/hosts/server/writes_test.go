@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
@@ -34,7 +34,7 @@ expect: [{always: safety}]
 func TestStartupTestsWhatItLearns(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	file := buildFrom(t, "../../campaign/mutation/testraft")
+	file := buildFrom(t, "../../selftest/testraft")
 	const polite, line = "-refusal-status=200", `client: {unknown: ['^\s*not the']}`
 	t.Run("a client that reads learns the refusal too, and the printed line replaces that", func(t *testing.T) {
 		under, summary, err := project.OpenContext(t.Context(), file(readWriteRaft), polite)

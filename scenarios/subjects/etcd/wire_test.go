@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"raftsim/internal/campaign/mutation/wiretrial"
+	"raftsim/internal/selftest/wiretrial"
 	"raftsim/scenarios/subject"
 )
 

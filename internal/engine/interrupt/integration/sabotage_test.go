@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/interrupt"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
 

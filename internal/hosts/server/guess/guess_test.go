@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )

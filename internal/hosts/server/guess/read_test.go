@@ -9,12 +9,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft/kv"
 	"raftsim/scenarios"

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/wasi/guest"
 	"raftsim/internal/hosts/wasi/wasinode"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+)
+
+// Each file in testdata/replays has a scenario and the default output of its replay. The subject is this package's core
+// with at most one bug, so that an edit of the built-in Raft changes no file. The command is
+//
+//	replay [bug=NAME] [seed=N]
+//
+// and the scenario follows it; its line numbers count from there. After changing an explanation, run
+//
+//	go test ./internal/selftest/habits -run TestStoredReplays -rewrite
+//
+// A stored text proves nothing by itself, so check each changed statement against the run. With REPLAY_FLAGS set to
+// --trace or --log and -v, the test also prints that view.
+func TestStoredReplays(t *testing.T) {
+	t.Setenv("RAFTSIM_SOURCE_LINES", "off")
+	directory, err := filepath.Abs("testdata/replays")
+	require.NoError(t, err)
+	datadriven.Walk(t, directory, func(t *testing.T, path string) {
+		t.Chdir(t.TempDir())
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			require.Equal(t, "replay", d.Cmd)
+			name, seed := "", "1"
+			d.MaybeScanArgs(t, "bug", &name)
+			d.MaybeScanArgs(t, "seed", &seed)
+			b, known := bugs[name]
+			require.True(t, known || name == "", "unknown bug %q", name)
+			file := filepath.Base(path) + ".yaml"
+			require.NoError(t, os.WriteFile(file, []byte(d.Input+"\n"), 0o600))
+			args := []string{"replay", file, "--seed", seed}
+			if flags := strings.Fields(os.Getenv("REPLAY_FLAGS")); len(flags) > 0 {
+				t.Log(execute(t, b, append(args, flags...)))
+			}
+			return execute(t, b, args)
+		})
+	})
+}
+
+// sourcePosition matches the file of a stack frame. Its directory depends on the build, and its line on edits.
+var sourcePosition = regexp.MustCompile(`(?m)\b  .*/(\w+\.go):\d+$`)
+
+// execute returns the output and the exit code of a command line.
+func execute(t *testing.T, b bug, args []string) string {
+	var out, stderr strings.Builder
+	program := console.Program{Name: "raftsim", Typed: "raftsim", Recorded: "raftsim", Subject: b.subject()}
+	streams := console.Streams{Program: program, In: strings.NewReader(""), Out: &out, Err: &stderr, Still: true}
+	code := commands.Execute(t.Context(), args, streams)
+	return fmt.Sprintf("%s%sexit code %d\n", sourcePosition.ReplaceAllString(out.String(), "  $1"), &stderr, code)
+}
