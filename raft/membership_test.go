@@ -91,8 +91,11 @@ func TestANodeWithAnEmptyDiskDoesNotVote(t *testing.T) {
 		c.step(&raft.Message{Kind: raft.MsgRequestPreVote, From: 1, To: id, Term: term,
 			PreVote: raft.PreVote{Campaign: term + 1, LastIndex: 99, LastTerm: term}})
 		c.persist(id)
-		return c.one(filter{from: id, kind: raft.MsgVoteReply}).VoteReply.Granted,
-			c.one(filter{from: id, kind: raft.MsgPreVoteReply}).PreVoteReply.Granted
+		for _, m := range c.take(filter{from: id}) {
+			vote = vote || m.VoteReply.Granted
+			promise = promise || m.PreVoteReply.Granted
+		}
+		return vote, promise
 	}
 	vote, promise := asked(2)
 	require.True(t, vote && promise, "a member does")
@@ -104,6 +107,7 @@ func TestANodeWithAnEmptyDiskDoesNotVote(t *testing.T) {
 	c.restart(3)
 	vote, promise = asked(3)
 	require.False(t, vote || promise, "its vote may have been given before the disk was lost")
+	require.Zero(t, c.status(3).Term, "it would depose the leader with the term of any candidate")
 
 	// It may be sent the log, and learn from it that it is somebody else whom the members know.
 	config, err := raft.NewConfiguration([]raft.NodeID{1, 2, 3})
@@ -113,8 +117,33 @@ func TestANodeWithAnEmptyDiskDoesNotVote(t *testing.T) {
 	require.Equal(t, "n1 n2 n3", c.members(3))
 	vote, promise = asked(3)
 	require.False(t, vote || promise)
+	c.step(voteRequest(1, 3, 5, 99, 5))
+	c.persist(3)
+	require.False(t, c.one(filter{from: 3, kind: raft.MsgVoteReply}).VoteReply.Granted, "nor in its own term")
 	election, _ := c.core(3).Deadlines()
 	require.Equal(t, raft.Never, election)
+}
+
+// A wiped node can still get ahead, if it is to vote without catching up, or if an earlier release has left it so.
+func TestWipedNodeInALaterTermRejoins(t *testing.T) {
+	c := newGrowingCluster(t, 3, 0, nil)
+	c.elect(1)
+	c.wipe(3)
+	c.restart(3)
+	c.step(appendFrom(2, 3, 9, raft.AppendEntries{PrevIndex: 1, PrevTerm: 1}))
+	c.persist(3)
+	c.take(filter{from: 3})
+
+	c.beat(1)
+	c.settle(1, 2, 3)
+	require.Equal(t, raft.Follower, c.core(1).Role())
+	require.Equal(t, raft.Term(9), c.status(1).Term)
+
+	c.elect(1, 1, 2)
+	for range 2 {
+		c.change(1, raft.Change{Join: []raft.NodeID{3}})
+	}
+	require.Equal(t, c.core(3).Incarnation(), c.core(1).Configuration().Voters[2].Incarnation)
 }
 
 // Raft dissertation §4.2.2: the configuration by which it is no member may never be committed.

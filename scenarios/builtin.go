@@ -128,6 +128,7 @@ import "embed"
 //go:embed regressions/snapshot-on-a-slow-link.yaml
 //go:embed regressions/snapshot-word-lost.yaml
 //go:embed regressions/transfer-by-a-clock-set-back.yaml
+//go:embed regressions/wiped-node-in-a-later-term.yaml
 //go:embed reports/answers-to-a-vote-are-lost.yaml
 //go:embed reports/bits-flip-on-two-of-five.yaml
 //go:embed reports/both-followers-ask-at-once.yaml

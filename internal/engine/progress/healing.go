@@ -288,15 +288,18 @@ func (env *Env) HurryOddNode() bool {
 }
 
 // EndFaults heals every member for good.
-func (p *Check) EndFaults() bool {
+func (p *Check) EndFaults() bool { return p.endFaults("workload", nil) }
+
+// endFaults heals the members and some further nodes, for the named check. It returns false if the run is over.
+func (p *Check) endFaults(check string, further []raftdef.NodeID) bool {
 	p.Freeze()
 	p.Nodes, p.in = nil, make([]bool, len(p.Watch.Nodes())+1)
 	for _, n := range p.Watch.Nodes() {
-		if p.Watch.Members.Find(n.ID) != nil {
+		if p.Watch.Members.Find(n.ID) != nil || slices.Contains(further, n.ID) {
 			p.Nodes, p.in[n.ID] = append(p.Nodes, n.ID), true
 		}
 	}
-	p.Watch.Note("workload: all faults end")
+	p.Watch.Note("%s: all faults end", check)
 	exemptions := slices.Clone(p.Exemptions) // no check is weakened
 	p.heal()
 	p.Exemptions = exemptions

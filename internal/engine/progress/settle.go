@@ -47,6 +47,7 @@ func (p *Check) Settle() bool {
 			p.Watch.Promotes()
 		}
 	}
+	p.checkJoiners()
 	return true
 }
 

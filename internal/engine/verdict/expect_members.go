@@ -17,7 +17,13 @@ import (
 func (x *expectations) members(want script.Members) {
 	r, config := x.r, x.r.watch.Members.Configuration
 	have := script.Members{Nodes: idsOf(config.Voters), Learners: idsOf(config.Learners)}
-	f := failure.Fields{Text: config.String(), Voters: want.Nodes, Group: have.Learners}
+	text := config.String()
+	if lost := r.awaitingReturn(); len(lost) > 0 {
+		have.Nodes = failure.Without(have.Nodes, lost)
+		have.Learners = failure.Without(have.Learners, lost)
+		text += " (with the lost disk of " + failure.List(lost) + ")"
+	}
+	f := failure.Fields{Text: text, Voters: want.Nodes, Group: have.Learners}
 	if asked := r.requestedMembers(); !config.Joint() && asked.String() == have.String() {
 		f.OtherText = "; that is what the timeline has asked for, and " + have.String() + " expects it"
 	}
@@ -40,6 +46,20 @@ func (x *expectations) members(want script.Members) {
 			r.progress.Exempt(exemptMembersAnswered)
 		}
 	}
+}
+
+// awaitingReturn returns the wiped nodes that are asked to join again, while the configuration still has their lost
+// disks.
+func (r *Run) awaitingReturn() (ids []raftdef.NodeID) {
+	joiners := slices.Concat(r.play.Joiners(), r.play.ForgottenJoiners())
+	for _, n := range r.watch.Nodes() {
+		member := r.watch.Members.Find(n.ID)
+		lostDisk := member != nil && n.Wiped && !n.Keeps(*member)
+		if lostDisk && slices.Contains(joiners, n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
 }
 
 // exemptMembersAnswered marks a check of `members` for which no node has shown its configuration.

@@ -1,6 +1,7 @@
 package verdict_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,6 +28,26 @@ func TestUnexpectedLearner(t *testing.T) {
 			contains = require.NotContains
 		}
 		contains(t, r.Detail, "{members: [n1, n2, n3], learners: [n4]}")
-		contains(t, string(f.Again(&r, scenarios.Options{}).Explain().Cause), "the timeline asks for other members")
+		cause := string(f.Again(&r, scenarios.Options{}).Explain().Cause)
+		contains(t, cause, "the timeline asks for other members")
+		require.Equal(t, c.join == stuck, cause == "a joiner has not started", cause)
 	}
+}
+
+func TestMembersLeavesOutALostDisk(t *testing.T) {
+	const text = `duration: 6s
+timeline:
+  - {at: 0s, timeout: n1}
+  - {during: 1s..%s, partition: [[n3], rest]}
+  - {at: 1100ms, for: 10ms, wipe: n3}
+  - {at: 2s, join: n3}
+expect: [{by: %s, members: [n1, n2, n3]}%s]`
+	for _, early := range []string{
+		fmt.Sprintf(text, "5s", "4s", ""), fmt.Sprintf(text, "6s", "5s", ", {liveness: core}"),
+	} {
+		r := scenariotest.Play(t, early, scenarios.Options{})
+		scenariotest.RequireViolation(t, r, "members", "n3 has not joined")
+	}
+	r := scenariotest.Play(t, fmt.Sprintf(text, "3s", "5s", ""), scenarios.Options{})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }

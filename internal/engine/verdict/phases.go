@@ -123,6 +123,8 @@ func (r *Run) checkEnd() bool {
 		r.uptime.quorumReturned = r.play.QuorumConnected()
 		r.uptime.leaderReturned = r.play.ReachableLeader() != raftdef.None
 		r.progress.CheckRunning(len(r.provocation.wants) > 0 || r.play.Commands() != nil)
+	} else if !r.over() {
+		r.progress.CheckOpenJoins() // after the expectations, which are about the state that the scenario leaves
 	}
 	if r.onlyTestsRule() { // the replicas have no data yet
 		r.provoke()

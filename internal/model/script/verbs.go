@@ -62,7 +62,8 @@ var verbs = []Verb{{
 	Properties: fault.Properties{Timers: fault.KeepsTimers, Stops: true},
 }, {
 	Key: "wipe", Example: "n1", syntax: selecting[Wipe](),
-	about:  "Crashes nodes and erases their disks. They restart as non-members and must join again.",
+	about: "Crashes nodes and erases their disks. They restart under the same names, " +
+		"as non-members, and must join again.",
 	Traits: Undoable | Live, Class: "wipe", Feature: "membership", Noun: "wiped disk",
 	Properties: fault.Properties{Timers: fault.MayCauseElection, Stops: true},
 }, {
