@@ -138,6 +138,13 @@ func (r *Row) ruleIsWaived() bool {
 	})
 }
 
+// ruleIsLeftOut reports whether the user has declared the gap of the row's rule.
+func (r *Row) ruleIsLeftOut() bool {
+	return slices.ContainsFunc(r.Account.Counts, func(c obligation.Count) bool {
+		return c.Kind == obligation.Rule && c.Declared
+	})
+}
+
 // Untested returns the reason why a row is a case that took place in none of its passing runs, or "".
 func (r *Row) Untested() string {
 	if r.happened == 0 && r.Missed != nil {

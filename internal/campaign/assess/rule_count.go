@@ -13,6 +13,8 @@ type RuleCount struct {
 	// Tested includes Partly, the rules of which only some situations arose.
 	Tested uint64 `json:"tested"`
 	Partly uint64 `json:"partly"`
+	// leftOut counts the applicable rules whose gap the user has declared.
+	leftOut uint64
 }
 
 // CountRules counts the rules of a default run. It returns the zero value for any other request.
@@ -30,6 +32,8 @@ func (r *Runner) CountRules() (n RuleCount) {
 		n.Applicable++
 		if tested {
 			n.Tested++
+		} else if row.ruleIsLeftOut() {
+			n.leftOut++
 		}
 		if tested && line.Incomplete() && !line.warned {
 			n.Partly++
@@ -42,7 +46,7 @@ func (r *Runner) CountRules() (n RuleCount) {
 const TooFewRules = "fewer than half of the rules were tested"
 
 // TooFew reports whether a result without a failure is incomplete instead of a pass.
-func (n RuleCount) TooFew() bool { return 2*n.Tested < n.Applicable }
+func (n RuleCount) TooFew() bool { return 2*n.Tested < n.Applicable-n.leftOut }
 
 func (n RuleCount) String() string {
 	text := fmt.Sprintf("%d of %s tested", n.Tested, count(n.Applicable, "rule"))

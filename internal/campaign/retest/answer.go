@@ -148,6 +148,13 @@ const (
 	stateReached = "the state"
 )
 
+// unmetBesideSteps returns the obligations that no run has met, without the scenario's steps. A fix may remove the
+// event that a step awaits, and the retest checks by itself that the failure's situation arises.
+func unmetBesideSteps(a *triage.Account) obligation.Plan {
+	isStep := func(o obligation.Obligation) bool { return o.Kind == obligation.Step }
+	return slices.DeleteFunc(a.Plan().Unmet(obligation.Once), isStep)
+}
+
 // demands returns what a fix requires besides the absence of the failure, the most informative first.
 func (t *trial) demands() (plan obligation.Plan) {
 	r := &t.result
@@ -162,7 +169,7 @@ func (t *trial) demands() (plan obligation.Plan) {
 	demand("no other failure", r.Failed == nil,
 		"the new build fails in another way, which may hide the saved failure or be the same bug")
 	demand("the scenario", r.Reason == "", "%s", r.Reason)
-	plan = append(plan, t.account.Plan().Unmet(obligation.Once)...)
+	plan = append(plan, unmetBesideSteps(&t.account)...)
 	demand(obligation.PlannedRuns, t.done(), "interrupted after %d of %d runs", r.Runs, r.Needed)
 	demand(stateReached, t.finding.Check != StateCheck || t.reached,
 		"no seed reached %q, which the scenario no longer requires", t.finding.Code)

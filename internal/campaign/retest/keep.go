@@ -69,7 +69,7 @@ func (t *trial) regressionTests(ctx context.Context) (tests []*script.Scenario, 
 	for i, file := range files {
 		sc := shrink.Passing(file.For(under, seed), under)
 		sc.Name, sc.Mutant, sc.Subject = testName(cmp.Or(t.finding.Code, t.finding.Check, sc.Name)), "", ""
-		sc.About = fmt.Sprintf("Regression test for %s, from %s.", cmp.Or(t.finding.ID(), "a failure"), file.Path)
+		sc.About = script.AboutKeptTest(cmp.Or(t.finding.ID(), "a failure"), file.Path)
 		sc.Seeds = seedList(slices.Compact(slices.Sorted(slices.Values(t.seeds)))...)
 		if i == 0 && len(files) > 1 && !t.ledgerOf(sc).interrupted { // no test passes without its step
 			continue
@@ -156,7 +156,7 @@ func (t *trial) verify(ctx context.Context, sc *script.Scenario) error {
 		}
 	}
 	passed := slices.DeleteFunc(slices.Collect(sc.Seeds.All()), func(seed uint64) bool { return !l.passed[seed] })
-	switch unmet := l.account.Plan().Unmet(obligation.Once); {
+	switch unmet := unmetBesideSteps(&l.account); {
 	case l.failed != "":
 		return fmt.Errorf("the test would fail with %s; fix that first", l.failed)
 	case uint64(len(passed)) < min(t.provokeAtLeast, sc.Seeds.Len()):

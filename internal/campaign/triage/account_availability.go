@@ -36,9 +36,6 @@ func (a *Account) NotWorking() string {
 	return ""
 }
 
-// Dead reports whether every run has had no leader or no answer, although the scenario does not expect that.
-func (a *Account) Dead() bool { return a.Runs > 0 && a.Availability.Outage.Dead == a.Runs }
-
 // OutageSeed returns the seed that [Account.NotWorking] describes. There must be one.
 func (a *Account) OutageSeed() uint64 { return a.outageCount().Seed }
 

@@ -45,9 +45,9 @@ func (t *twice) compare(o scenarios.Options) {
 }
 
 // checkDeterminismFlags refuses the flags that --check-determinism would ignore, because it gives no verdict on a run.
-func (f *runFlags) checkDeterminismFlags(strict bool) error {
+func (f *runFlags) checkDeterminismFlags() error {
 	given := map[string]bool{
-		"json": f.json, "junit": f.junit.Given, "reports": f.reports.Wanted(), "coverage": f.coverage, "strict": strict,
+		"json": f.json, "junit": f.junit.Given, "reports": f.reports.Wanted(), "coverage": f.coverage,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if f.determinism && given[name] {

@@ -67,7 +67,7 @@ func outcomes() reference.Table {
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
 			{"incomplete", "Nothing failed, but progress, reads, replication, durability, a lab part or most rules were not " +
 				"tested, a history is undecided, or the cluster never worked or ended in an unexpected outage. " +
-				"Exit code 0, or 3 with --strict."},
+				"Such a result is inconclusive, unless --strict=false accepts it."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"stopped", "replay --at or --event ended the run before it had a verdict."},
 			{"error", "A run could not be executed, which says nothing about the subject."},

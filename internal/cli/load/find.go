@@ -147,7 +147,7 @@ func (r *Run) ReportLoss(s console.Streams, res *scenarios.Result, m *mutant.Fla
 	case r.Lost():
 		s.SayVerbatimf("the recorded %s was not reproduced, which proves no fix\n  check a fix: %s\n", r.Wanted(),
 			s.ForUser(m.With(r.retestCommand())))
-		return r.required
+		return true
 	case r.record != nil || res.Verdict == scenarios.Stopped:
 		return false
 	case r.LacksSelected(res):
@@ -160,7 +160,7 @@ func (r *Run) ReportLoss(s console.Streams, res *scenarios.Result, m *mutant.Fla
 			s.Sayf("  %s\n", triage.AfterFix(r.File.Scenario))
 		}
 	case r.required && res.Property == "":
-		s.Sayf("the trace records no violation, and its run has changed\n")
+		s.Sayf("the saved run had no violation, and has changed\n")
 	default:
 		return false
 	}

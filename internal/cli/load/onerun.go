@@ -67,8 +67,7 @@ type Run struct {
 	// seeds, if not nil, are tried first. With onlySeeds, no others are.
 	seeds     script.Seeds
 	onlySeeds bool
-	// required makes a pass without the failure inconclusive. Scripts rely on exit code 0 for a run of a results file and
-	// for a fuzzer's input, so it is not set for those.
+	// required makes a pass inconclusive even without a record, because the saved run did not pass.
 	required bool
 }
 
@@ -160,7 +159,7 @@ func (f *Selection) fromName(s console.Streams, path string) (Run, error) {
 	}
 	record, saved, err := loadSaved(s, path, f.failure)
 	if saved {
-		return Run{File: record.File, Seed: record.Seed, record: &record}, err
+		return Run{File: record.File, Seed: record.Seed, record: &record, required: true}, err
 	}
 	file, err := One(s, path)
 	if err != nil {

@@ -83,10 +83,9 @@ type Range struct {
 
 // Outage sums up unexpected outages.
 type Outage struct {
-	// Of the Runs with one, Open have ended in a long wait, and Dead have had no leader or no answer at all.
+	// Of the Runs with one, Open have ended in a long wait.
 	Runs uint64 `json:"runs"`
 	Open uint64 `json:"open"`
-	Dead uint64 `json:"dead"`
 	// Services have had no success from From to To in any of those runs.
 	Services []Service     `json:"for,omitempty"`
 	From     time.Duration `json:"from_ns"`
@@ -152,7 +151,8 @@ func (o *Outage) merge(other Outage) {
 		return
 	}
 	o.Services = slices.DeleteFunc(slices.Clone(o.Services), func(s Service) bool { return !other.has(s) })
-	o.Runs, o.Open, o.Dead = o.Runs+other.Runs, o.Open+other.Open, o.Dead+other.Dead
+	o.Runs += other.Runs
+	o.Open += other.Open
 	o.From, o.To, o.Commit = max(o.From, other.From), min(o.To, other.To), max(o.Commit, other.Commit)
 }
 

@@ -27,6 +27,18 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 	if gap := membership.Gap(under, caps, r, want.Without); gap.Open() {
 		return gap
 	}
+	if gap := FaultGap(under, caps, want); gap.Open() {
+		return gap
+	}
+	if driver.MayUseOwnWrites(caps, r) {
+		caps.Have |= capability.Writes
+	}
+	return cmp.Or(caps.Rule(r), driver.LoadGap(caps, want.Load))
+}
+
+// FaultGap is the part of [Gap] that the user has declared, by leaving out a fault.
+func FaultGap(under *subject.Subject, caps capability.Set, want script.Rule) capability.Gap {
+	r := rule.Named(want.Name)
 	needed := []subject.Fault{subject.FaultDelay}
 	if r.Needs&rule.Crashes != 0 {
 		needed = append(needed, subject.FaultCrash)
@@ -39,10 +51,7 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 	if caps.KillsOnly && (r.Name == rule.PowerFailure || r.Name == rule.CrashRecovery) {
 		return caps.PowerFailures()
 	}
-	if driver.MayUseOwnWrites(caps, r) {
-		caps.Have |= capability.Writes
-	}
-	return cmp.Or(caps.Rule(r), driver.LoadGap(caps, want.Load))
+	return capability.Gap{}
 }
 
 // Run tests a rule, and then lets the cluster recover.

@@ -80,7 +80,6 @@ func Load(ctx context.Context, o Options) (*Project, error) {
 // Read is like [Load], but leaves it to [Project.OpenImages] to refuse keys, because that may leave services out.
 func Read(ctx context.Context, o Options) (*Project, error) {
 	p := &Project{options: o}
-	defer p.lookUpVariables()
 	for _, name := range o.Files {
 		if err := p.read(name); err != nil {
 			return nil, err
@@ -103,25 +102,6 @@ func Read(ctx context.Context, o Options) (*Project, error) {
 		return nil, err
 	}
 	return p, nil
-}
-
-// lookUpVariables looks up each name that the project could take from the environment. The library reads os.Environ,
-// but the cache of go test records only single lookups, and would otherwise reuse a result after a variable changes.
-func (p *Project) lookUpVariables() {
-	names := []string{consts.ComposeFilePath, consts.ComposePathSeparator, consts.ComposeProjectName,
-		consts.ComposeProfiles, consts.ComposeDisableDefaultEnvFile}
-	files := p.Inputs()
-	for _, v := range p.referenced.variables {
-		files = append(files, v.files...)
-	}
-	for _, file := range slices.Compact(slices.Sorted(slices.Values(files))) {
-		if text, err := os.ReadFile(file); err == nil { // an env file may be optional
-			names = slices.Concat(names, identifier.FindAllString(string(text), -1), word.FindAllString(string(text), -1))
-		}
-	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		os.Getenv(name)
-	}
 }
 
 // Path returns the first compose file, as the user named it.

@@ -46,6 +46,8 @@ const (
 	// Effect is an event that the scenario is written to cause: a timeline entry, a network fault, a load, or the event
 	// that an expectation measures.
 	Effect Kind = "effect"
+	// Step is a timeline entry of the user's file, which some run must carry out. It need not have an effect.
+	Step Kind = "step"
 	// Case, Rule and Activity are the generated tests. A rule has situations, and an activity has probes.
 	Case      Kind = "case"
 	Rule      Kind = "rule"
@@ -103,6 +105,10 @@ type Obligation struct {
 	Asked Need `json:"asked,omitempty"`
 	// Waived is set if the subject's description has waived the check.
 	Waived bool `json:"waived,omitempty"`
+	// Declared is set if the user has left out what the obligation needs, so that its gap is a pass. Guessed is set if
+	// raftsim has left that out, because of a behavior that may be a bug.
+	Declared bool `json:"declared,omitempty"`
+	Guessed  bool `json:"guessed,omitempty"`
 	// Ended marks the rest of a check, which a failure has left unchecked.
 	Ended bool `json:"ended,omitempty"`
 	// LacksMethod is set if an action needed a method that the subject's core does not have.

@@ -3,6 +3,7 @@ package testcache
 
 import (
 	"errors"
+	"flag"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -43,4 +44,12 @@ var listModule = sync.OnceValue(func() error {
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
+}
+
+// Disable keeps go test from storing the result of this test binary, for a subject whose files its cache cannot see.
+// The go command stores no result without the log of the test's inputs. Outside a running test, it does nothing.
+func Disable() {
+	if log := flag.Lookup("test.testlogfile"); log != nil && log.Value.String() != "" {
+		_ = os.Remove(log.Value.String()) // an earlier call may have removed it
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"raftsim/internal/hosts/lab/intest"
+	"raftsim/internal/util/testcache"
 	"raftsim/scenarios/subject"
 )
 
@@ -17,6 +18,7 @@ import (
 //		}
 //		suite.Default(t, under)
 //	}
-//
-// Go's test cache does not see edits outside the test's module, so run such a test with -count=1.
-func OpenLab(ctx context.Context, dir string) (*subject.Subject, error) { return intest.Open(ctx, dir) }
+func OpenLab(ctx context.Context, dir string) (*subject.Subject, error) {
+	testcache.Disable()
+	return intest.Open(ctx, dir)
+}

@@ -24,6 +24,7 @@ import (
 	"raftsim/internal/linux/image"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/lists"
+	"raftsim/internal/util/testcache"
 	"raftsim/internal/wire/framing"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -44,6 +45,7 @@ type Compose struct {
 
 // Open is [OpenContext] for the project. It runs all services once without faults, to recognize the nodes.
 func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
+	testcache.Disable()
 	d, err := c.derive(ctx)
 	if err != nil {
 		return nil, nil, err
