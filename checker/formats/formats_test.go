@@ -116,7 +116,7 @@ func TestWhatTheSecondEventMeans(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []checker.Operation{
 		{Client: 0, Op: kv.Put, Value: "2", Call: 3, Unknown: true},
-		{Client: 5, Op: kv.Get, Call: 5, Unknown: true},
+		{Client: 5, Op: kv.Get, Call: 5, Return: 6},
 		{Client: 5, Op: kv.CAS, Expect: "2", Value: `"3"`, Result: kv.Result{Value: "2", Swapped: true},
 			Call: 8, Return: 9},
 		{Client: 6, Op: kv.Put, Value: "[4 5 6]", Call: 10, Unknown: true},

@@ -29,8 +29,6 @@ type History struct {
 
 	// codec is set for Jepsen's formats.
 	codec *codec
-	// nilAsAbsent is the history with its unchecked reads of nil taken literally, if it has any.
-	nilAsAbsent *checker.History
 	// byRevision is an etcd report with revisions in place of times. It must be linearizable too.
 	byRevision *checker.History
 	// versions is set for Jepsen's registers with [version value].
@@ -111,7 +109,6 @@ func (h *History) encode(initial string) string {
 // verdict depends on. If Initial has exactly one element, the initial value is not open.
 func (h *History) Assumptions(out checker.Outcome, initial string, budget int) (assumptions []string) {
 	open := h.codec != nil && h.codec.data == registers && len(h.Initial) != 1
-	passed := out.Verdict == checker.VerdictLinearizable
 	if open && initial != "" && out.Verdict != checker.VerdictNotLinearizable {
 		assumptions = append(assumptions, fmt.Sprintf("the initial value is %s; set it with --initial", initial))
 	}
@@ -122,12 +119,6 @@ func (h *History) Assumptions(out checker.Outcome, initial string, budget int) (
 				h.codec.format(h.encode(initial)), shellWord(c.Value)))
 		}
 		h.Begin(h.encode(initial))
-	}
-	if passed && h.nilAsAbsent != nil {
-		h.nilAsAbsent.Begin(h.encode(initial))
-		if strict := checker.Linearizable(h.nilAsAbsent, budget); strict.Verdict == checker.VerdictNotLinearizable {
-			assumptions = append(assumptions, "a read of nil is always legal, as in Knossos; otherwise "+strict.String())
-		}
 	}
 	return append(assumptions, h.openChoices(out, budget)...)
 }

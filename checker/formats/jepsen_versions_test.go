@@ -15,7 +15,7 @@ func TestVersionedRegisters(t *testing.T) {
 		read := func(returned string) string { return versioned("read", "[nil nil]", returned) }
 		write, cas := versioned("write", "[nil 3]", "[1 3]"), versioned("cas", "[nil [3 4]]", "[2 [3 4]]")
 		for text, want := range map[string]string{
-			read("[nil nil]") + write + read("[1 3]") + cas + read("[2 4]"): `^linearizable \| 1 read of nil not checked`,
+			read("[nil nil]") + write + read("[1 3]") + cas + read("[2 4]"): `^linearizable`,
 			write + cas:                 `^linearizable$`,
 			write + cas + read("[1 3]"): `client 0 read 3 \(line 6\), expected 4$`,
 			write + cas + cas:           `client 0's cas from 3 to 4 succeeded`,

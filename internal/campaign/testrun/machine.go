@@ -7,12 +7,13 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/statemachine"
 )
 
 // stepsTest returns the Go test that repeats the steps of a state machine's failure.
-func stepsTest(steps string) string {
+func stepsTest(spec *statemachine.Spec, steps string) string {
 	return "these steps fail without Raft; to keep them as a test:\n" +
-		"func TestRegression(t *testing.T) {\n\tsuite.Steps(t, app.Subject(), `\n\t\t" +
+		"func TestRegression(t *testing.T) {\n\tsuite.Steps(t, " + spec.Constructor + ", `\n\t\t" +
 		strings.ReplaceAll(steps, "\n", "\n\t\t") + "\n\t`)\n}"
 }
 

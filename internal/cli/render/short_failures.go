@@ -150,3 +150,11 @@ func (r *Runner) occurrences(bug *assess.Bug) string {
 func nameOf(run *scenarios.Result) string {
 	return cmp.Or((&retest.Finding{Check: run.Property, Code: run.Code}).ID(), "an error")
 }
+
+// failureClause returns the part of the last line that names a failure, or "" for an error, which its verdict names.
+func failureClause(check, code string) string {
+	if id := (&retest.Finding{Check: check, Code: code}).ID(); id != "" {
+		return ": " + id
+	}
+	return ""
+}

@@ -3,6 +3,7 @@ package application_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"testing"
@@ -247,4 +248,52 @@ func TestOtherProcessIsNotBlamedOnTheClock(t *testing.T) {
 
 func TestRunWithoutATestNamesTheGap(t *testing.T) {
 	hasGap("only package suite and cli.Main")(t, run(t, faultFree, sessionApp("expires").Subject(), 1))
+}
+
+// deadlines is a lock table that reads its clock. On the real clock every deadline has passed, so the table is always
+// empty, and its second bug shows only under the fake one.
+type deadlines struct {
+	until map[int]time.Time
+	bug   string
+}
+
+type lockCommand struct {
+	Lock  int
+	Until time.Time
+}
+
+func (d *deadlines) Apply(c lockCommand) bool {
+	_, held := d.until[c.Lock]
+	if held {
+		delete(d.until, c.Lock)
+	} else {
+		d.until[c.Lock] = c.Until
+	}
+	maps.DeleteFunc(d.until, func(_ int, until time.Time) bool { return until.Before(time.Now()) })
+	return held
+}
+
+func (d *deadlines) Snapshot() ([]byte, error) { return json.Marshal(d.until) }
+
+func (d *deadlines) Restore(data []byte) error {
+	if d.bug != "merges" {
+		clear(d.until)
+	}
+	err := json.Unmarshal(data, &d.until)
+	if d.bug == "forgets" {
+		delete(d.until, 0)
+	}
+	return err
+}
+
+func TestSecondBugHidesNoClock(t *testing.T) {
+	epoch := time.Date(2024, 1, 1, 0, 0, 1, 0, time.UTC)
+	for _, bug := range []string{"merges", "forgets"} {
+		app := subject.Application[lockCommand, bool]{
+			Name:     "deadlines",
+			New:      func() subject.StateMachine[lockCommand, bool] { return &deadlines{map[int]time.Time{}, bug} },
+			Generate: func(t subject.Turn[bool]) lockCommand { return lockCommand{t.Draw(2), epoch.Add(t.Now)} },
+		}
+		inSubtest(t, bug, app.Subject(), hasCode("nondeterministic-apply"))
+	}
 }

@@ -125,7 +125,7 @@ func TestRetriesGiveAStuckServiceNoTime(t *testing.T) {
 
 	blocked := playQueueing(t, clients, queueing{pace: time.Hour, showsApplied: true})
 	require.Equal(t, lab.ID, blocked.ID, blocked.Line())
-	require.InDelta(t, lab.Fields.Bound/4, blocked.Fields.Bound, float64(time.Second), "no time for elections")
+	require.InDelta(t, lab.Fields.Bound, blocked.Fields.Bound, float64(time.Second), "a pause gets the whole bound")
 }
 
 // The clients leave a backlog. Slower and slower state machines pass, until one needs more than the bound for it.

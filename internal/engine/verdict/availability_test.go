@@ -34,29 +34,27 @@ func accountOf(t *testing.T, text string, o scenarios.Options) *triage.Account {
 func TestUnexpectedOutageNamesTheExpectationThatAcceptsIt(t *testing.T) {
 	for _, c := range []struct {
 		text, reason string
-		dead         bool
 	}{
-		{twoClients + "timeline: [{at: 0s, disk: {sync: 800ms}}]", "no leader was elected, and no request", true},
-		{"network: {loss: 100%}", "no leader was elected", true},
-		{twoClients + "timeline: [{at: 0s, apply: 1h}]", "no request was answered", true},
-		{"clients: {count: 1, mix: {get: 100%}}\ntimeline: [{at: 0s, apply: 1h}]", "no request was answered", true},
-		{"network: {loss: 100%, messages: [AppendEntriesReply]}", "no entry was committed", false},
-		{twoClients + "timeline: [{at: 3s, apply: 1h}]", "no request was answered from", false},
-		{twoClients + "timeline: [{at: 2s, disk: {sync: 10s}}]", "no entry was committed from", false},
-		{twoClients + "timeline: [{at: 2s, apply: 1h, on: follower}]", "was behind and applied nothing", false},
-		{twoClients + "timeline: [{at: 2s, crash: [n1, n2]}]", "no quorum was running and connected from t=2s", false},
-		{"timeline: [{at: 1s, crash: all}]", "no quorum", false},
-		{twoClients + "timeline: [{at: 3s, crash: all}]", "no quorum", false},
-		{twoClients + "timeline: [{at: 3s, pause: all}]", "no quorum", false},
-		{twoClients + "timeline: [{during: 3s..6s, crash: all}]", "no quorum", false},
-		{slowTimeouts + twoClients + "timeline: [{at: 4500ms, crash: majority}]", "no quorum", false},
-		{slowTimeouts + twoClients + "timeline: [{at: 4s, disk: {sync: 1m}}]", "no entry was committed from", false},
-		{slowTimeouts + twoClients + "timeline: [{at: 4s, cut: {from: rest, to: leader}}]", "no entry was committed", false},
-		{"timeline: [{at: 0s, crash: all}]", "no leader was elected", true},
+		{twoClients + "timeline: [{at: 0s, disk: {sync: 800ms}}]", "no leader was elected, and no request"},
+		{"network: {loss: 100%}", "no leader was elected"},
+		{twoClients + "timeline: [{at: 0s, apply: 1h}]", "no request was answered"},
+		{"clients: {count: 1, mix: {get: 100%}}\ntimeline: [{at: 0s, apply: 1h}]", "no request was answered"},
+		{"network: {loss: 100%, messages: [AppendEntriesReply]}", "no entry was committed"},
+		{twoClients + "timeline: [{at: 3s, apply: 1h}]", "no request was answered from"},
+		{twoClients + "timeline: [{at: 2s, disk: {sync: 10s}}]", "no entry was committed from"},
+		{twoClients + "timeline: [{at: 2s, apply: 1h, on: follower}]", "was behind and applied nothing"},
+		{twoClients + "timeline: [{at: 2s, crash: [n1, n2]}]", "no quorum was running and connected from t=2s"},
+		{"timeline: [{at: 1s, crash: all}]", "no quorum"},
+		{twoClients + "timeline: [{at: 3s, crash: all}]", "no quorum"},
+		{twoClients + "timeline: [{at: 3s, pause: all}]", "no quorum"},
+		{twoClients + "timeline: [{during: 3s..6s, crash: all}]", "no quorum"},
+		{slowTimeouts + twoClients + "timeline: [{at: 4500ms, crash: majority}]", "no quorum"},
+		{slowTimeouts + twoClients + "timeline: [{at: 4s, disk: {sync: 1m}}]", "no entry was committed from"},
+		{slowTimeouts + twoClients + "timeline: [{at: 4s, cut: {from: rest, to: leader}}]", "no entry was committed"},
+		{"timeline: [{at: 0s, crash: all}]", "no leader was elected"},
 	} {
 		a := accountOf(t, c.text, scenarios.Options{})
 		require.Contains(t, a.NotWorking(), c.reason, c.text)
-		require.Equal(t, c.dead, a.Dead(), c.text)
 
 		_, item, _ := strings.Cut(a.Availability.Outage.Remedy(a.Passed), "expect ")
 		require.NotContains(t, item, "liveness", c.text)
@@ -223,19 +221,7 @@ func TestOnlyALongExpectedOutageAcceptsADeadCluster(t *testing.T) {
 		crash + `expect: {first_leader: ">= 4s"}`: false,
 		crash + `expect: {commits: 0}`:            false,
 	} {
-		require.Equal(t, dead, accountOf(t, text, scenarios.Options{}).Dead(), text)
-	}
-}
-
-func TestScriptMayAssertThatNoNodeLeads(t *testing.T) {
-	for _, script := range []func(*verdict.Run){
-		func(r *verdict.Run) { r.OnEvent(func() {}) },
-		func(r *verdict.Run) { r.OnEnd(func() {}) },
-		func(r *verdict.Run) { r.At(0, func() {}) },
-	} {
-		a := accountOf(t, "network: {loss: 100%}", scenarios.Options{Script: script})
-		require.False(t, a.Dead())
-		require.NotEmpty(t, a.NotWorking(), "the result is still incomplete")
+		require.Equal(t, dead, accountOf(t, text, scenarios.Options{}).NotWorking() != "", text)
 	}
 }
 

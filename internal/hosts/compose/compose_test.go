@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/google/go-containerregistry/pkg/v1"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/serverfile"
@@ -338,6 +338,20 @@ func TestEncodings(t *testing.T) {
 		require.Equal(t, "1 2", envOf(a, "A")+" "+envOf(a, "B"))
 	}
 	require.False(t, IsFile([]byte("name: x\nimage: y\nservices: {proxy: {command: [p]}}")))
+}
+
+func TestRawEnvFile(t *testing.T) {
+	const text = "services:\n  a:\n    image: x\n    env_file: [{path: a.env, format: raw}]\n"
+	t.Setenv("INHERITED", "outer")
+	inProject(t, "compose.yaml", text, "a.env", "\ufeff# note\r\n\r\n  A=\"$B\" # x=y\r\nINHERITED\r\n")
+	a := derive(t, mustLoad(t, Options{}), "a").Layout.Main(1)
+	require.Equal(t, `"$B" # x=y`, envOf(a, "A"))
+	require.Equal(t, "outer", envOf(a, "INHERITED"))
+
+	inProject(t, "compose.yaml", text, "a.env", "A=1\nexport B=secret\n")
+	_, err := Load(t.Context(), Options{Files: []string{"compose.yaml"}})
+	require.ErrorContains(t, err, "a.env:2: want NAME=VALUE")
+	require.NotContains(t, err.Error(), "secret")
 }
 
 const threeServices = `services:

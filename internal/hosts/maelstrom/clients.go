@@ -23,6 +23,8 @@ type Clients struct {
 	// messages counts envelope IDs, which Maelstrom assigns across the whole network.
 	messages uint64
 	requests int
+	// initAccepted is set once any node has answered init.
+	initAccepted bool
 }
 
 type requestID struct {

@@ -69,12 +69,23 @@ func NewNode(c Config) *Node {
 	n := &Node{config: c, clients: SharedClients(c.Env)}
 	n.state.init(c.Options.Voters)
 	o, name := &c.Options, n.name(c.ID)
-	body := fmt.Appendf(nil, `{"type":"init","msg_id":1,"node_id":%q,"node_ids":%s,%s,`+
-		`"snapshot_every":%d,"snapshot_keep":%d,"pre_vote":%t}`,
-		name, n.names(o.Voters), timeoutFields(o.Timeouts), o.SnapshotEvery, o.SnapshotKeep, o.PreVote)
-	n.stdin.Write(n.clients.line(initiator, name, body))
+	body := fmt.Appendf(nil, `{"type":"init","msg_id":1,"node_id":%q,"node_ids":%s`, name, n.names(o.Voters))
+	if c.Profile.takesSettings() {
+		body = fmt.Appendf(body, `,%s,"snapshot_every":%d,"snapshot_keep":%d,"pre_vote":%t`,
+			timeoutFields(o.Timeouts), o.SnapshotEvery, o.SnapshotKeep, o.PreVote)
+	}
+	n.stdin.Write(n.clients.line(initiator, name, append(body, '}')))
 	c.Env.SetTimer(TimerInit, c.Env.Now()+time.Second)
 	return n
+}
+
+// WithInitAdvice adds the way around raftsim's settings to a node's error, if no node has accepted an init with them.
+func (n *Node) WithInitAdvice(err error) error {
+	if p := &n.config.Profile; n.clients.initAccepted || p.statesTiming || len(p.Features) > 0 {
+		return err
+	}
+	return fmt.Errorf("%w; if the program refuses unknown fields in init, state its timeout with --node-election, "+
+		"which leaves raftsim's settings out", err)
 }
 
 // InitTimer handles [TimerInit]. It returns an error once the reply to init is overdue.
@@ -94,7 +105,7 @@ func (n *Node) InitTimer() error {
 	if len(n.partial) > 0 {
 		return fmt.Errorf("%w; its last output has no newline: %s", err, short(n.partial))
 	}
-	return err
+	return n.WithInitAdvice(err)
 }
 
 func (n *Node) initReply(body []byte) error {
@@ -106,12 +117,14 @@ func (n *Node) initReply(body []byte) error {
 		Features []string
 	}](body)
 	if err != nil || reply.Type != "init_ok" {
-		return fmt.Errorf(`the program replied to init with %s; want {"type":"init_ok","in_reply_to":1}`, short(body))
+		return n.WithInitAdvice(
+			fmt.Errorf(`the program replied to init with %s; want {"type":"init_ok","in_reply_to":1}`, short(body)))
 	}
 	if err := CheckFeatures(reply.Features); err != nil {
 		return fmt.Errorf("the program's init_ok: %w", err)
 	}
 	n.initialized = true
+	n.clients.initAccepted = true
 	n.declared = reply.Features
 	n.config.Env.StopTimer(TimerInit)
 	n.admitPeers()

@@ -236,3 +236,21 @@ func FuzzStateReports(f *testing.F) {
 		}
 	})
 }
+
+func TestStatedTimeoutsLeaveTheSettingsOutOfInit(t *testing.T) {
+	const refusal = `{"src":"n1","dest":"c0","body":{"type":"error","code":12,"in_reply_to":1}}` + "\n"
+	plain := new(testEnv).boot(1, Profile{})
+	require.Contains(t, input(plain), `"election_timeout"`)
+	require.ErrorContains(t, plain.Stdout([]byte(refusal)), "--node-election")
+
+	stated := new(testEnv).boot(1, Profile{statesTiming: true})
+	require.Regexp(t, `"node_id":"n1","node_ids":\[[^]]*\]\}`, input(stated))
+	require.NotContains(t, stated.Stdout([]byte(refusal)).Error(), "--node-election")
+
+	withFeatures := new(testEnv).boot(1, Profile{statesTiming: true, Features: []string{"pre_vote"}})
+	require.Contains(t, input(withFeatures), `"pre_vote"`)
+
+	env := new(testEnv)
+	env.ready(t, 2)
+	require.NotContains(t, env.boot(1, Profile{}).Stdout([]byte(refusal)).Error(), "--node-election", "n2 took them")
+}

@@ -23,7 +23,14 @@ type Profile struct {
 	POSIXDisk bool
 	// ZeroBased names the nodes n0, n1, ... in messages. Scenarios and reports still count from n1.
 	ZeroBased bool
+
+	// statesTiming is set if Timing is the user's, and not an estimate.
+	statesTiming bool
 }
+
+// takesSettings reports whether init is to have raftsim's settings. A program with stated timeouts and without features
+// can use none, and its decoder may refuse unknown fields.
+func (p *Profile) takesSettings() bool { return !p.statesTiming || len(p.Features) > 0 }
 
 // Features returns those of [subject.Features] that a program can have.
 func Features() []string {

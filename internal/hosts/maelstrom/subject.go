@@ -26,6 +26,7 @@ type Start func(Config) (Process, error)
 // Subject returns the subject whose nodes are started by start. It first runs the program briefly to complete the
 // profile.
 func Subject(name, version string, profile Profile, start Start) *subject.Subject {
+	profile.statesTiming = profile.Timing.Fixed()
 	profile.discover(start)
 	s := &subject.Subject{
 		Name: name, Version: version, Plain: true, Timing: profile.Timing,

@@ -87,7 +87,7 @@ func (n *node) stdout(p []byte) {
 
 func (n *node) exited(err *ExitError) {
 	if !n.spoke && n.Pristine() {
-		n.Abort(err)
+		n.Abort(n.WithInitAdvice(err))
 		return
 	}
 	n.Crashed(err)

@@ -8,6 +8,7 @@ var (
 	electionRace   = options.add("election-race", "a bug: a candidate unlocks after it has counted a majority")
 	compactionRace = options.add("compaction-race", "a bug: a node unlocks before it replaces its log by a shorter copy")
 	wakeupLost     = options.add("wakeup-lost", "a bug: a client waits for a commit that may already have happened")
+	lateWaiter     = options.add("late-waiter", "a bug: a client begins to wait after its commit, and is never answered")
 )
 
 // relock ends a critical section and starts the next.

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
@@ -112,7 +113,10 @@ func TestLostWakeupIsFound(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
-	for flag, want := range map[string]string{"-option=wakeup-lost": "progress/needs-traffic", "-quirk=clients-poll": ""} {
+	for flag, want := range map[string]string{
+		"-option=wakeup-lost": "progress/needs-traffic", "-option=late-waiter": "progress/commit-unanswered",
+		"-quirk=clients-poll": "", "-quirk=short-deadlines": "",
+	} {
 		o := withFlags(t, file, flag)
 		f, err := scenarios.LoadFor(o.Subject, "interrupt/write")
 		require.NoError(t, err)
@@ -136,4 +140,16 @@ func TestSlowPairOfWritesIsNoLostWakeup(t *testing.T) {
 	require.NoError(t, err)
 	r := f.Run(1, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}
+
+func TestLostAnswerIsNoUnansweredCommit(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	o := withFlags(t, buildServer(t))
+	const text = "duration: 1ms\nnetwork: {latency: 5ms..40ms, loss: 10%}\nclients: {count: 1, timeout: 500ms}\n" +
+		"expect: [{interrupt: write}]"
+	for seed := uint64(1); seed <= 3; seed++ {
+		r := scenariotest.Parse(t, text).Run(seed, o)
+		require.NotEqual(t, scenarios.Violation, r.Verdict, r.Line())
+	}
 }

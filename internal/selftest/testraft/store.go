@@ -136,7 +136,7 @@ func (n *node) propose(c command, done chan result) {
 		done <- stored
 	} else {
 		index := n.log.lastIndex()
-		if wakeupLost.on {
+		if wakeupLost.on || lateWaiter.on {
 			n.broadcast()
 			n.relock()
 		}

@@ -17,6 +17,16 @@ const lateStart = 33 * 365 * 24 * time.Hour
 
 // tryClock runs the trials with waits, and returns their first failure, shrunk, or nil.
 func (t *Tester) tryClock() *Failure {
+	if t.onlyClock { // another bug in Snapshot or Restore would end each trial, and its control, at a restart
+		if f := t.tryClockWith(statemachine.Wait); f != nil {
+			return f
+		}
+	}
+	return t.tryClockWith(statemachine.Wait, statemachine.Restart)
+}
+
+// tryClockWith is [Tester.tryClock] with only some kinds of step beside the commands.
+func (t *Tester) tryClockWith(kept ...statemachine.Op) *Failure {
 	const wait, restart = statemachine.Wait, statemachine.Restart
 	positions := max(3, min(mostPositions, bytesPerTrial/(t.largest+1)))
 	for _, c := range []struct {
@@ -40,7 +50,7 @@ func (t *Tester) tryClock() *Failure {
 		if c.ops != nil {
 			steps = rationWaits(interleave(t.log, draw, positions, c.ops...), draw)
 		}
-		if f := t.tryWaits(steps, t.diagnose); f != nil {
+		if f := t.tryWaits(restrict(steps, kept), t.diagnose); f != nil {
 			return f
 		}
 	}
@@ -56,6 +66,9 @@ func (t *Tester) tryWaits(steps []step, reduce func(*Failure) *Failure) *Failure
 		return nil
 	}
 	if simpler := t.repeat(withoutWaits(f.Steps), repetitions, false); simpler != nil {
+		if t.onlyClock {
+			return nil
+		}
 		return reduce(simpler)
 	}
 	for range controls {

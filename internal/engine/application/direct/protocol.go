@@ -31,6 +31,8 @@ type Request struct {
 	Closes bool
 	// Steps replaces the generated samples, unless it is empty.
 	Steps []step
+	// OnlyClock makes the Reference search on after any failure that needs no wait.
+	OnlyClock bool
 	// Installs holds the reference's snapshot for each Install step of a Replica.
 	Installs map[int][]byte
 	// Queries says how a Replica executes a Query step.
@@ -96,7 +98,7 @@ func Answer(spec *statemachine.Spec, q Request, host Host) (r Reply) {
 		r.Limit = t.tryClose(q.Steps)
 	case Reference:
 		t.host = &host
-		r = t.answerAsReference(q.Steps)
+		r = t.answerAsReference(q.Steps, q.OnlyClock)
 	case Replica:
 		t.host = &host
 		r = t.answerAsReplica(q)

@@ -20,6 +20,8 @@ type Tester struct {
 	Budget int
 	// Waived is set if the user has turned the clock test off. No child process starts then.
 	Waived bool
+	// onlyClock is [Request].OnlyClock.
+	onlyClock bool
 	// Observe, if not nil, receives the start and the return of each call of the user's code.
 	Observe func(statemachine.Call)
 	// Canceled, if not nil, is polled between trials.

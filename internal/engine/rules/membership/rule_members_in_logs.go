@@ -130,6 +130,9 @@ func truncateChange(d *situation.Tester) {
 // discardChange has the other nodes replace the entry of a removal that only its leader has. It reports whether that
 // node has then truncated its log, and the voters are as before.
 func discardChange(d *situation.Tester, removal *driver.Request) bool {
+	if removal.Change == nil { // the run had ended
+		return false
+	}
 	old, target := removal.Change.At, removal.Change.Target
 	rest := nodeset.Without(d.Voters(), old)
 	d.Split(rest)

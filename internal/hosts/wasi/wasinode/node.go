@@ -127,9 +127,9 @@ func (n *node) exitError() error {
 	case wasi.ThreadsHint(n.ExitReason()) != "":
 		return fmt.Errorf("%s (%s)", wasi.ThreadsHint(n.ExitReason()), n.ExitReason())
 	case e.Trap != "":
-		return trapError(e.Trap, n.ExitReason())
+		return n.WithInitAdvice(trapError(e.Trap, n.ExitReason()))
 	}
-	return n.ExitError(int(n.exit.Code))
+	return n.WithInitAdvice(n.ExitError(int(n.exit.Code)))
 }
 
 // trapError describes a trap. Rust and C abort by trapping, after they have logged the reason.

@@ -41,6 +41,7 @@ func Subject[C any, F raft.FSM](app subject.Application[C, string], create func(
 	}
 	s := app.Subject()
 	common.spec = s.Capabilities().Application
+	common.spec.Constructor = "fsm.Subject(app, newStore)"
 	statemachine.LogQueries(common.spec)
 	return s
 }
