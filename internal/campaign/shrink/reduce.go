@@ -128,7 +128,7 @@ func (s *shrinker) cutOff() {
 		unit = 10 * time.Millisecond
 	}
 	if end := max(roundUp(at, unit), unit); end < s.now.Scenario.Duration {
-		s.try(s.endingAt(end))
+		s.try(endingAt(s.now.Scenario, end))
 	}
 	if s.want.property == script.TimingHolds {
 		s.halveDuration() // the outage may have ended long before the window in which it is measured
@@ -139,19 +139,19 @@ func (s *shrinker) cutOff() {
 func (s *shrinker) halveDuration() {
 	for d := s.now.Scenario.Duration; d > 20*time.Millisecond && !s.spent(); {
 		next := roundUp(d/2, 10*time.Millisecond)
-		if next >= d || !s.try(s.endingAt(next)) {
+		if next >= d || !s.try(endingAt(s.now.Scenario, next)) {
 			return
 		}
 		d = next
 	}
 }
 
-// endingAt is the scenario so far with another end, to which all it has is cut off.
-func (s *shrinker) endingAt(end time.Duration) *script.Scenario {
-	c := s.changed()
+// endingAt returns a copy of a scenario that is cut off at an earlier end.
+func endingAt(sc *script.Scenario, end time.Duration) *script.Scenario {
+	c := clone(sc)
 	c.Duration = end
 	c.Timeline = c.Timeline[:0]
-	for _, e := range s.now.Scenario.Timeline {
+	for _, e := range sc.Timeline {
 		if e.Trigger.Kind != script.When && e.Trigger.From >= end {
 			continue
 		}
@@ -165,7 +165,7 @@ func (s *shrinker) endingAt(end time.Duration) *script.Scenario {
 		c.Timeline = append(c.Timeline, e)
 	}
 	c.Expect = c.Expect[:0]
-	for _, e := range s.now.Scenario.Expect {
+	for _, e := range sc.Expect {
 		p := script.PeriodOf(e.Want)
 		switch e.Want.(type) {
 		case script.LeaderElected, script.Members:
