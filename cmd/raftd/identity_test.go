@@ -349,7 +349,6 @@ func TestRollbackTo013AndUpgradeAgain(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	old := buildRelease(t, withoutIdentity)
-	t.Run("wiped first node", func(t *testing.T) { wipeFirstNodeAmong013(t, old) })
 	roll := func(c *cluster, l *load, program string, nodes int) {
 		c.program = program
 		for k := range nodes {

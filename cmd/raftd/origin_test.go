@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// origin is how a cluster of three came to be. Unless it was founded by three nodes, n1 has only itself in --peers, and
-// the others have --join.
+// origin is how a cluster of three came to be. Unless it was founded by three nodes, the others have --join, and only n1
+// in --peers.
 type origin string
 
 const (
@@ -59,7 +59,12 @@ func (s *site) build(t *testing.T, o origin) {
 		s.nodes[0].kill()
 		s.recoverFrom(t, 0)
 	}
-	s.usual = [3][]string{{s.peersFlag(0)}, {s.peersFlag(0), "--join"}, {s.peersFlag(0), "--join"}}
+	if o == grown {
+		s.serve(t, 0, s.peersFlag(0))
+		s.must(t, 0, "health", "--ready")
+		s.nodes[0].kill()
+	}
+	s.usual = [3][]string{nil, {s.peersFlag(0), "--join"}, {s.peersFlag(0), "--join"}}
 	for k := range s.nodes {
 		s.serve(t, k)
 	}
@@ -105,22 +110,14 @@ func (s *site) rejoin(t *testing.T, k int) {
 	s.serve(t, k, "--join", s.peersFlag((k+1)%3))
 }
 
-// serveWiped deletes the directory of node k, and starts it as usual until it counts as wiped or has joined. On a busy
-// machine the peers may call a lone founder too late, which suspends it instead, so that start is repeated.
+// serveWiped deletes the directory of node k, starts it as usual, and waits until it counts as wiped or has joined.
 func (s *site) serveWiped(t *testing.T, k int) {
 	t.Helper()
-	for range 5 {
-		s.wipe(t, k)
-		s.serve(t, k)
-		n := s.nodes[k]
-		eventually(t, "the node knows that it was wiped", func() bool {
-			return n.logged("was a member but has lost its log") || n.logged("has joined") || n.logged(suspended)
-		})
-		if !n.logged(suspended) {
-			return
-		}
-	}
-	t.Fatal("the node founds a cluster while its peers are running")
+	s.wipe(t, k)
+	s.serve(t, k)
+	eventually(t, "the node knows that it was wiped", func() bool {
+		return s.nodes[k].logged("was a member but has lost its log") || s.nodes[k].logged("has joined")
+	})
 }
 
 // logged reports whether a line of the node's log contains the text.

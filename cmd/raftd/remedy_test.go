@@ -18,7 +18,7 @@ import (
 // Every remedy that raftd prints is followed in a test. This file has those for settings and commands. The others:
 //
 //	a lost, corrupt, foreign or copied directory   TestDataRemedies, TestOlderCopyRemedy, copy_test.go
-//	a suspended or wiped lone founder              lone_test.go
+//	no peers, or a needless recovery               alone_test.go
 //	a node that a cluster was founded without      TestEmptyNodeWithoutJoinIsAddedByName
 //	replicas that differ                           TestStatusReportsDifferentReplicas
 //	two clusters behind the endpoints              TestOldMajorityReturnsAfterRecovery,
@@ -53,6 +53,8 @@ func TestStartupRemedies(t *testing.T) {
 	c.nodes[0].kill()
 	c.startWith(t, 0, c.peersFlag(0))
 	c.must(t, 0, "put", "key", "value")
+	c.nodes[0].kill()
+	c.start(t, 0)
 
 	refused("add it to --peers, or use --join to join an existing cluster", c.peersFlag(0))
 	refused("--join needs at least one other node in --peers", c.peersFlag(1), "--join")
@@ -126,6 +128,8 @@ func TestRecoveryRemedies(t *testing.T) {
 	require.Contains(t, recoverWith("--understood", "n2="+c.addresses[1]).out, "Start it with --cluster raftd-3.")
 	c.flags = []string{"--cluster=raftd-3"}
 	c.start(t, 0)
+	c.nodes[0].requireExit(t)
+	c.startWith(t, 0, advisedPeers(t, c.nodes[0].errors.String()))
 	c.startWith(t, 1, "--join")
 	c.must(t, 1, "health", "--ready")
 	require.Equal(t, "value\n", c.must(t, 1, "get", "key"))
@@ -134,14 +138,18 @@ func TestRecoveryRemedies(t *testing.T) {
 func TestUnknownAddressRemedy(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	c := newCluster(t, 2)
+	c := newCluster(t, 3)
 	defer c.keepLogs(t)
 	c.founders = 1
 	c.start(t, 0)
+	c.must(t, 0, "health", "--ready")
+	c.nodes[0].kill()
+	withoutN2 := c.peersFlag(0, 2)
+	c.startWith(t, 0, withoutN2)
 	c.must(t, 0, "member", "add", "n2="+c.addresses[1], "--learner")
 	c.nodes[0].kill()
 	require.NoError(t, os.Remove(filepath.Join(c.data(0), "book.json")))
-	c.start(t, 0)
+	c.startWith(t, 0, withoutN2)
 	c.nodes[0].mentions(t, "set it with raftd member add n2=HOST:PORT")
 	c.must(t, 0, "member", "add", "n2="+c.addresses[1], "--no-wait")
 	require.Contains(t, c.must(t, 0, "status"), c.addresses[1])

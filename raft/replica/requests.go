@@ -123,6 +123,7 @@ func refusal(err error) kv.Status {
 
 // apply takes a committed entry into the state machine and answers who waits for it.
 func (r *Replica) apply(e *raft.Entry) bool {
+	r.appliedBytes += len(e.Data)
 	a := Applied{Entry: e}
 	var took kv.Effect
 	status := kv.OK

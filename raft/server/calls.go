@@ -29,6 +29,14 @@ type call struct {
 // bytes is how large the request is.
 func (c *call) bytes() int { return len(c.req.Key) + len(c.req.Value) + len(c.req.Expect) }
 
+// weight is what the request counts for [maxUnanswered].
+func (c *call) weight() int64 {
+	if c.bytes() < largeRequest {
+		return 0
+	}
+	return int64(c.bytes())
+}
+
 // kvService is what this node serves clients.
 type kvService struct {
 	raftpb.UnimplementedKVServer
@@ -51,8 +59,8 @@ func (k kvService) Do(ctx context.Context, w *raftpb.Request) (*raftpb.Response,
 // submit passes a call to the loop, and waits for its answer.
 func (s *Server) submit(ctx context.Context, c *call) (*raftpb.Response, error) {
 	c.answer = make(chan *raftpb.Response, 1)
-	if !s.inbox.put(event{call: c, bytes: c.bytes()}) {
-		return nil, errStopping
+	if err := s.enqueue(ctx, c); err != nil {
+		return nil, err
 	}
 	select {
 	case r := <-c.answer:
@@ -64,8 +72,31 @@ func (s *Server) submit(ctx context.Context, c *call) (*raftpb.Response, error) 
 	}
 }
 
-func unknown(w *raftpb.Request) *raftpb.Response {
-	return &raftpb.Response{Session: w.GetSession(), Seq: w.GetSeq(), Status: raftpb.Status_STATUS_UNKNOWN}
+// enqueue passes calls to the loop, once there is room for the large ones. The loop frees it as it answers.
+func (s *Server) enqueue(ctx context.Context, calls ...*call) error {
+	e := event{calls: calls}
+	var weight int64
+	for _, c := range calls {
+		e.bytes += c.bytes()
+		weight += c.weight()
+	}
+	if weight > 0 {
+		if err := s.unanswered.Acquire(ctx, weight); err != nil {
+			return status.FromContextError(err).Err()
+		}
+	}
+	if len(calls) > 0 && !s.inbox.put(e) {
+		return errStopping
+	}
+	return nil
+}
+
+// unknown answers a request that may have taken effect.
+func (s *Server) unknown(w *raftpb.Request, why error) *raftpb.Response {
+	return &raftpb.Response{
+		Session: w.GetSession(), Seq: w.GetSeq(), Status: raftpb.Status_STATUS_UNKNOWN, Node: uint64(s.cfg.ID),
+		Error: reason(why),
+	}
 }
 
 // begin reads a request into a call, or answers at once one that nobody could carry out, or that this node cannot now.
@@ -107,9 +138,7 @@ func (s *Server) forward(ctx context.Context, w *raftpb.Request, refusal *raftpb
 	case err == nil:
 		return r
 	case status.Code(err) == codes.Unavailable || status.Code(err) == codes.Canceled || status.Code(err) == codes.DeadlineExceeded:
-		out := unknown(w) // it may have got there
-		out.Error = reason(err)
-		return out
+		return s.unknown(w, fmt.Errorf("forwarding to the leader %v failed: %s", leader, reason(err)))
 	}
 	refusal.Error = reason(err)
 	return refusal
@@ -124,12 +153,12 @@ func tooLarge(r *replica.Response, bytes int) *raftpb.Response {
 	}
 }
 
-// toResponse makes a response of the wire of one of the replica's, but for the value.
+// toResponse converts a response of the replica. The result shares the store's value.
 func toResponse(r *replica.Response) *raftpb.Response {
 	out := &raftpb.Response{Session: uint64(r.Session), Seq: r.Seq, Opened: uint64(r.Opened)}
 	switch r.Status {
 	case kv.OK:
-		out.Status, out.Swapped = raftpb.Status_STATUS_OK, r.Result.Swapped
+		out.Status, out.Swapped, out.Value = raftpb.Status_STATUS_OK, r.Result.Swapped, readOnlyBytes(r.Result.Value)
 	case kv.NotLeader:
 		out.Status = raftpb.Status_STATUS_NOT_LEADER
 	case kv.Invalid:

@@ -82,6 +82,13 @@ const (
 	_ = uint(maxAnswer - kv.MaxAppended)
 	// maxParcel is about how much of Raft's messages goes into one parcel; one message always fits.
 	maxParcel = 1 << 20
+	// maxUnanswered limits the large requests in progress. Further ones wait, which slows their clients. It is below
+	// the core's limit for uncommitted entries, whose refusal would make clients send their values again.
+	maxUnanswered = 32 << 20
+	// largeRequest is the size from which a request counts for maxUnanswered. MaxRequests bounds the smaller ones.
+	largeRequest = 4 << 10
+	// snapshotBytes is replica.Options.SnapshotBytes. The log is held in memory.
+	snapshotBytes = 64 << 20
 )
 
 // Check validates the configuration without using the disk or the network. New calls it.

@@ -94,7 +94,7 @@ func FuzzRequests(f *testing.F) {
 		out := &clientStream{wake: make(chan struct{}, 1)}
 		for _, w := range batch.Requests {
 			c := &call{stream: out}
-			if n.begin(c, w) == nil && !n.inbox.put(event{call: c}) {
+			if n.begin(c, w) == nil && n.enqueue(t.Context(), c) != nil {
 				t.Fatal("the node has ended")
 			}
 		}

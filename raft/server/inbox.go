@@ -11,8 +11,7 @@ import (
 type event struct {
 	// messages came from a node.
 	messages []raft.Message
-	// call and calls are clients' requests.
-	call  *call
+	// calls are clients' requests.
 	calls []*call
 	// bytes is how large messages or requests are.
 	bytes int

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"io"
+	"slices"
 	"sync"
 
 	"google.golang.org/grpc"
@@ -24,16 +25,30 @@ type clientStream struct {
 	room chan struct{}
 }
 
-// reply is an answer to a request, and the value that belongs to it. The value is the store's own: a copy is made only when it
-// leaves, so that answers that wait, of whatever size, cost little.
+// reply is an answer that waits to be sent. Its value is the store's own, so it costs little whatever its size.
 type reply struct {
 	*raftpb.Response
-	value string
+	// forwarded is set if the request allowed forwarding. The value may then be a copy from the leader.
+	forwarded bool
 }
 
-// maxOwed is how many answers of a stream may be owed before no more requests are read: a client may send without reading what it
-// is answered.
-const maxOwed = 4096
+const (
+	// maxOwed is how many answers a stream may be owed before no more requests are read. A client may send requests
+	// without reading its answers.
+	maxOwed = 4096
+	// forwardCost is the number of answers that a forwarded request counts as, since it holds copies of its values.
+	forwardCost = 32
+	// maxTaken is the number of requests that are taken from a message at once, so that a long one cannot exceed
+	// maxOwed by much.
+	maxTaken = 64
+)
+
+func cost(forwarded bool) int {
+	if forwarded {
+		return forwardCost
+	}
+	return 1
+}
 
 func newClientStream() *clientStream {
 	return &clientStream{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
@@ -117,7 +132,11 @@ func (k kvService) Stream(in grpc.BidiStreamingServer[raftpb.Requests, raftpb.Re
 		if err := answer(in, queue); err != nil {
 			return err
 		}
-		all := out.paid(len(queue))
+		sent := 0
+		for _, r := range queue {
+			sent += cost(r.forwarded)
+		}
+		all := out.paid(sent)
 		clear(queue)
 		spare = queue
 		switch {
@@ -133,23 +152,18 @@ func (k kvService) Stream(in grpc.BidiStreamingServer[raftpb.Requests, raftpb.Re
 func answer(in grpc.BidiStreamingServer[raftpb.Requests, raftpb.Responses], queue []reply) error {
 	for len(queue) > 0 {
 		var batch raftpb.Responses
-		for size := 0; len(queue) > 0 && (size == 0 || size+len(queue[0].value) <= maxParcel); queue = queue[1:] {
-			size += len(queue[0].value)
-			batch.Responses = append(batch.Responses, queue[0].whole())
+		for size := 0; len(queue) > 0; queue = queue[1:] {
+			size += len(queue[0].Value)
+			if size > maxCopied && len(batch.Responses) > 0 {
+				break
+			}
+			batch.Responses = append(batch.Responses, queue[0].Response)
 		}
 		if err := in.Send(&batch); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// whole is the answer with its value.
-func (r *reply) whole() *raftpb.Response {
-	if r.value != "" {
-		r.Value = []byte(r.value)
-	}
-	return r.Response
 }
 
 // receive takes the requests of a stream until it ends.
@@ -167,35 +181,43 @@ func (s *Server) receive(in grpc.BidiStreamingServer[raftpb.Requests, raftpb.Res
 			return errStopping
 		default:
 		}
-		if err := out.owe(in.Context(), len(batch.Requests)); err != nil {
-			return err
-		}
-		bytes := 0
-		calls := make([]*call, 0, len(batch.Requests))
-		made := make([]call, len(batch.Requests))
-		for k, w := range batch.Requests {
-			c := &made[k]
-			if w.GetForward() {
-				// A call of its own, since it may have to go elsewhere.
-				go func() {
-					r, err := kvService{s: s}.Do(in.Context(), w)
-					if err != nil {
-						r = unknown(w)
-					}
-					out.push(reply{Response: r})
-				}()
-				continue
+		for requests := range slices.Chunk(batch.Requests, maxTaken) {
+			if err := s.takeRequests(in.Context(), requests, out); err != nil {
+				return err
 			}
-			c.stream = out
-			if refused := s.begin(c, w); refused != nil {
-				out.push(reply{Response: refused})
-				continue
-			}
-			calls = append(calls, c)
-			bytes += c.bytes()
-		}
-		if len(calls) > 0 && !s.inbox.put(event{calls: calls, bytes: bytes}) {
-			return errStopping
 		}
 	}
+}
+
+// takeRequests starts requests, once the stream has room for their answers.
+func (s *Server) takeRequests(ctx context.Context, requests []*raftpb.Request, out *clientStream) error {
+	owed := 0
+	for _, w := range requests {
+		owed += cost(w.GetForward())
+	}
+	if err := out.owe(ctx, owed); err != nil {
+		return err
+	}
+	calls := make([]*call, 0, len(requests))
+	made := make([]call, len(requests))
+	for k, w := range requests {
+		if w.GetForward() {
+			go func() { // a call of its own, since it may have to go elsewhere
+				r, err := kvService{s: s}.Do(ctx, w)
+				if err != nil {
+					r = s.unknown(w, err)
+				}
+				out.push(reply{Response: r, forwarded: true})
+			}()
+			continue
+		}
+		c := &made[k]
+		c.stream = out
+		if refused := s.begin(c, w); refused != nil {
+			out.push(reply{Response: refused})
+			continue
+		}
+		calls = append(calls, c)
+	}
+	return s.enqueue(ctx, calls...)
 }

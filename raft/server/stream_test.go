@@ -124,3 +124,15 @@ func TestAValueThatNoMessageHolds(t *testing.T) {
 	require.Equal(t, "the value has 9437184 bytes, which exceeds the message size limit", r.Error)
 	require.Empty(t, r.Value)
 }
+
+func TestFailedForwardNamesTheFollower(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader, follower := leaderOf(t, nodes...), followerOf(t, nodes...)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	r := follower.forward(ctx, &raftpb.Request{}, &raftpb.Response{Leader: uint64(leader.cfg.ID)})
+	require.Equal(t, raftpb.Status_STATUS_UNKNOWN, r.Status)
+	require.EqualValues(t, follower.cfg.ID, r.Node)
+	require.Contains(t, r.Error, fmt.Sprintf("forwarding to the leader %v failed", leader.cfg.ID))
+}

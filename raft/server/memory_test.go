@@ -1,0 +1,89 @@
+package server
+
+import (
+	"context"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft/kv"
+	"raftsim/raft/raftpb"
+)
+
+// These tests measure the whole process, so none of them is parallel.
+
+// liveBytes returns the size of the reachable heap.
+func liveBytes() int {
+	runtime.GC()
+	runtime.GC() // the first one only moves pooled buffers aside
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int(stats.HeapAlloc)
+}
+
+func TestWaitingAnswersShareTheirValue(t *testing.T) {
+	const streams, reads = 8, 100
+	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
+	value := strings.Repeat("x", kv.MaxValue)
+	require.NoError(t, clientOf(t, n).Session().Put(within(t), "large", value))
+	before := liveBytes()
+	kvClient := raftpb.NewKVClient(conn(t, n))
+	for range streams {
+		stream, err := kvClient.Stream(within(t))
+		require.NoError(t, err)
+		require.NoError(t, stream.Send(gets("large", reads)))
+		for range reads / 2 {
+			batch, err := stream.Recv()
+			require.NoError(t, err)
+			require.Len(t, batch.Responses[0].Value, len(value))
+		}
+	}
+	// The client is in this process, and buffers a window for each stream.
+	require.Less(t, liveBytes()-before, 2*streams*window)
+}
+
+func TestLargeWritesLeaveABoundedLog(t *testing.T) {
+	const writers, writes = 50, 6
+	cfg := config(t.TempDir(), 1, addresses(t, 1))
+	cfg.SnapshotEvery, cfg.SnapshotKeep = 100_000, 10_000
+	n := run(t, cfg)
+	c, value := clientOf(t, n), strings.Repeat("x", kv.MaxValue)
+	var all sync.WaitGroup
+	for range writers {
+		all.Go(func() {
+			session := c.Session()
+			for range writes {
+				assert.NoError(t, session.Put(within(t), "large", value))
+			}
+		})
+	}
+	all.Wait()
+	eventually(t, "the log is compacted", func() bool {
+		v := n.view.get()
+		return int(v.LastIndex-v.Base) < 3*snapshotBytes/kv.MaxValue+writers
+	})
+	require.NoError(t, n.unanswered.Acquire(within(t), maxUnanswered), "every answer has freed its room")
+}
+
+func TestLargeRequestsWaitForRoom(t *testing.T) {
+	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
+	leaderOf(t, n)
+	require.NoError(t, n.unanswered.Acquire(within(t), maxUnanswered))
+	require.NoError(t, clientOf(t, n).Session().Put(within(t), "small", "value"))
+
+	large := func() *call {
+		return &call{req: kv.Request{Op: kv.Put, Session: 1, Seq: 1, Key: "k", Value: strings.Repeat("x", largeRequest)}}
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), n.cfg.Timeouts.Heartbeat)
+	defer cancel()
+	_, err := n.submit(ctx, large())
+	require.ErrorContains(t, err, "deadline")
+	n.unanswered.Release(maxUnanswered)
+	r, err := n.submit(within(t), large())
+	require.NoError(t, err)
+	require.Equal(t, raftpb.Status_STATUS_OK, r.Status)
+}
