@@ -153,13 +153,7 @@ func readOwn(r *source) (*History, error) {
 }
 
 func jepsen(name string, d dialect) format {
-	return format{name, func(r *source) (*History, error) {
-		text, err := io.ReadAll(r)
-		if err != nil {
-			return nil, err
-		}
-		return readJepsen(text, d, r)
-	}}
+	return format{name, func(r *source) (*History, error) { return readJepsen(d, r) }}
 }
 
 // formatOf detects the format from the start of a file. Unrecognized input goes to raftsim's reader, which rejects it.

@@ -26,7 +26,7 @@ type event struct {
 // eventLog collects the client events of a file.
 type eventLog struct {
 	guard  *guard
-	events []event
+	events eventStore
 	// skipped has the numbers of the lines that hold no client operation and that the user may have meant as one.
 	skipped []int
 	// damagedLine is the first skipped line that mentions an invocation or a success, or 0.
@@ -45,8 +45,8 @@ func (l *eventLog) add(e event) error {
 	if !isEventType(e.kind) {
 		return fmt.Errorf("line %d: type %q is unknown, want invoke, ok, fail or info", e.line, e.kind)
 	}
-	l.events = append(l.events, e)
-	if len(l.events)%(1<<16) == 0 {
+	l.events.add(&e)
+	if l.events.len()%(1<<16) == 0 {
 		return l.guard.check()
 	}
 	return nil
@@ -55,18 +55,18 @@ func (l *eventLog) add(e event) error {
 func isEventType(s string) bool { return s == "invoke" || s == "ok" || s == "fail" || s == "info" }
 
 // readForms reads events written as maps or as [process type f value].
-func (l *eventLog) readForms(text []byte) error {
-	r := edn.NewReader(text)
+func (l *eventLog) readForms(in io.Reader) error {
+	forms := edn.NewStream(in)
 	for {
-		form, err := r.Next()
+		form, line, err := forms.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", r.Line(), err)
+			return err
 		}
 		e, err := formEvent(&form)
-		e.line = r.FormLine()
+		e.line = line
 		if err != nil {
 			return fmt.Errorf("line %d: %w", e.line, err)
 		}

@@ -79,10 +79,7 @@ func (j *jepsenHistory) mayBeTuples() bool {
 }
 
 func (j *jepsenHistory) sameValue(a, b *edn.Value) bool {
-	if a.Items == nil && b.Items == nil && a.Kind == b.Kind && a.Text == b.Text && a.Float == b.Float {
-		return true
-	}
-	return canonical(a, j.floats) == canonical(b, j.floats)
+	return a.Equal(b) || canonical(a, j.floats) == canonical(b, j.floats)
 }
 
 // takeLockArgument handles the value with which a lock operation was invoked. lastLock holds the name that each process

@@ -120,7 +120,7 @@ func (c codec) parse(text string, occurs func(value string) bool) string {
 	if text == "" || c.data == mutexes {
 		return text
 	}
-	v, err := edn.NewReader([]byte(text)).Form()
+	v, err := edn.NewReader(text).Form()
 	switch {
 	case c.data == texts && v.Kind != edn.String:
 		return text

@@ -1,7 +1,6 @@
 package formats
 
 import (
-	"slices"
 	"strconv"
 
 	"raftsim/checker"
@@ -23,9 +22,9 @@ func versionedPart(e *event, keyed bool) *edn.Value {
 }
 
 // hasVersions reports whether all invocations have that form. Writes alone could be those of ordinary pairs.
-func hasVersions(events []event, keyed bool) bool {
+func hasVersions(events *eventStore, keyed bool) bool {
 	proven := false
-	return !slices.ContainsFunc(events, func(e event) bool {
+	return !events.contains(func(e event) bool {
 		if e.kind != "invoke" {
 			return false
 		}
@@ -46,19 +45,20 @@ func hasVersions(events []event, keyed bool) bool {
 
 // splitVersions moves the version of each [version value] into its event, if the history is of that workload.
 func (j *jepsenHistory) splitVersions() {
-	keyed := hasVersions(j.events, true)
-	if !keyed && !hasVersions(j.events, false) {
+	keyed := hasVersions(&j.events, true)
+	if !keyed && !hasVersions(&j.events, false) {
 		return
 	}
-	for i := range j.events {
-		e := &j.events[i]
-		part := versionedPart(e, keyed)
+	for i, e := range j.events.all() {
+		e.value = e.value.Clone() // other events may share it
+		part := versionedPart(&e, keyed)
 		if part == nil || part.Kind == edn.Nil {
 			continue
 		}
 		if version, value, ok := pair(part); ok {
 			e.version = parseVersion(version)
 			*part = *value
+			j.events.set(i, &e)
 			j.versioned++
 		} else if e.kind == "ok" {
 			j.errorf(e.line, "this %s has %s, want [version value] as in the invocations", e.f, short(part))

@@ -34,8 +34,8 @@ func isLockOperation(f string) bool { return locks(f) || unlocks(f) }
 func swaps(f string) bool { return operationOf(f) == kv.CAS && !locks(f) && !unlocks(f) }
 
 // checkWorkload returns an error for the first operation that has no model here.
-func checkWorkload(events []event) error {
-	for _, e := range events {
+func checkWorkload(events *eventStore) error {
+	for _, e := range events.all() {
 		if e.kind == "info" || operationOf(e.f) != 0 {
 			continue
 		}
@@ -62,9 +62,9 @@ func checkWorkload(events []event) error {
 }
 
 // workloadOf names the Jepsen or Maelstrom workload that an operation belongs to, or returns "".
-func workloadOf(f string, events []event) string {
+func workloadOf(f string, events *eventStore) string {
 	reads := func(kinds ...edn.Kind) bool {
-		return slices.ContainsFunc(events, func(e event) bool {
+		return events.contains(func(e event) bool {
 			return e.f == "read" && e.kind == "ok" && slices.Contains(kinds, e.value.Kind)
 		})
 	}
@@ -95,8 +95,8 @@ func workloadOf(f string, events []event) string {
 
 // independent reports whether values are [key value] tuples, as jepsen.independent and Maelstrom write them. A write
 // cannot show that, because [1 2] is a valid value too.
-func independent(events []event) bool {
-	return slices.ContainsFunc(events, func(e event) bool {
+func independent(events *eventStore) bool {
+	return events.contains(func(e event) bool {
 		key, value, ok := pair(&e.value)
 		switch op := operationOf(e.f); {
 		case !ok || e.key != nil || e.kind != "invoke":

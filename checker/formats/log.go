@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"io"
 	"regexp"
 	"strings"
 	"unicode"
@@ -19,12 +20,16 @@ import (
 //	2024-05-01 10:00:00,000{GMT}	INFO	[jepsen worker 3] jepsen.util: 3	:invoke	:cas	[1 2]
 
 // readText reads history.txt.
-func (l *eventLog) readText(text []byte) error { return l.readLines(text, false) }
+func (l *eventLog) readText(in io.Reader) error { return l.readLines(in, false) }
 
 // readLog reads jepsen.log, most of whose other lines come from other loggers.
-func (l *eventLog) readLog(text []byte) error { return l.readLines(text, true) }
+func (l *eventLog) readLog(in io.Reader) error { return l.readLines(in, true) }
 
-func (l *eventLog) readLines(text []byte, log bool) error {
+func (l *eventLog) readLines(in io.Reader, log bool) error {
+	text, err := io.ReadAll(in)
+	if err != nil {
+		return err
+	}
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
@@ -74,11 +79,11 @@ func (l *eventLog) readValue(e *event, text []byte) (err error) {
 	if len(text) == 0 {
 		return nil
 	}
-	r := edn.NewReader(text)
+	r := edn.NewReader(string(text))
 	if e.value, err = r.Form(); err != nil {
 		return err
 	}
-	rest := r.Rest()
+	rest := []byte(r.Rest())
 	if len(rest) == 0 || !e.constrains() {
 		return nil
 	}

@@ -6,11 +6,11 @@
 package edn
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -56,22 +56,46 @@ func (v *Value) Get(name string) (Value, bool) {
 	return Value{}, false
 }
 
+// Clone returns a deep copy, which does not keep the source text in memory.
+func (v *Value) Clone() Value {
+	c := Value{Kind: v.Kind, Float: v.Float, Text: strings.Clone(v.Text), Items: slices.Clone(v.Items)}
+	for i := range c.Items {
+		c.Items[i] = c.Items[i].Clone()
+	}
+	return c
+}
+
+// Equal reports whether two forms are the same, with their elements in the same order.
+func (v *Value) Equal(w *Value) bool {
+	if v.Kind != w.Kind || v.Float != w.Float || v.Text != w.Text || len(v.Items) != len(w.Items) {
+		return false
+	}
+	for i := range v.Items {
+		if !v.Items[i].Equal(&w.Items[i]) {
+			return false
+		}
+	}
+	return true
+}
+
 // mostDepth is how deep forms may be nested.
 const mostDepth = 100
 
 // Reader reads a stream of forms.
 type Reader struct {
-	text []byte
+	text string
 	at   int
 	line int
 	// formLine is the first line of the form that Next returned last.
 	formLine int
 	// inside is the closing bracket of the sequence around everything, once its elements are read one by one.
 	inside byte
+	// open holds the elements of the collections that are being read, and closed those of the finished ones.
+	open, closed []Value
 }
 
 // NewReader returns a reader of text, which must be UTF-8.
-func NewReader(text []byte) *Reader { return &Reader{text: text, line: 1} }
+func NewReader(text string) *Reader { return &Reader{text: text, line: 1} }
 
 // Line is the line on which the next form begins, or the reader stopped, counted from 1.
 func (r *Reader) Line() int {
@@ -79,7 +103,8 @@ func (r *Reader) Line() int {
 	return r.line
 }
 
-// Next returns the next form, or io.EOF. A top-level sequence of collections is returned element by element.
+// Next returns the next form, or io.EOF. A top-level sequence of collections is returned element by element. The next
+// call reuses the form's Items.
 func (r *Reader) Next() (Value, error) {
 	for {
 		if err := r.skip(0); err != nil {
@@ -102,13 +127,10 @@ func (r *Reader) Next() (Value, error) {
 			r.inside = closing(c)
 			continue
 		}
-		r.formLine = r.line
+		r.formLine, r.closed = r.line, r.closed[:0]
 		return r.form(0)
 	}
 }
-
-// FormLine returns the first line of the form that [Reader.Next] returned last.
-func (r *Reader) FormLine() int { return r.formLine }
 
 // Form returns the next form whole, even if it is a top-level sequence.
 func (r *Reader) Form() (Value, error) {
@@ -119,7 +141,7 @@ func (r *Reader) Form() (Value, error) {
 }
 
 // Rest returns the text that has not been read.
-func (r *Reader) Rest() []byte { return r.text[r.at:] }
+func (r *Reader) Rest() string { return r.text[r.at:] }
 
 // nests says whether the sequence that begins here is empty, or one of collections.
 func (r *Reader) nests() bool {
@@ -260,8 +282,8 @@ func (r *Reader) regexp() (Value, error) {
 			i++
 		case '"':
 			text := r.text[r.at-1 : i+1]
-			r.at, r.line = i+1, r.line+bytes.Count(text, []byte("\n"))
-			return Value{Kind: Symbol, Text: string(text)}, nil
+			r.at, r.line = i+1, r.line+strings.Count(text, "\n")
+			return Value{Kind: Symbol, Text: text}, nil
 		}
 	}
 	return Value{}, errors.New("a regular expression has no closing quote")
@@ -269,33 +291,39 @@ func (r *Reader) regexp() (Value, error) {
 
 // items reads up to a closing bracket.
 func (r *Reader) items(kind Kind, end byte, depth int) (Value, error) {
-	v := Value{Kind: kind}
+	first := len(r.open)
 	for {
 		if err := r.skip(depth + 1); err != nil {
-			return v, err
+			return Value{}, err
 		}
 		if r.at == len(r.text) {
-			return v, errUnfinished
+			return Value{}, errUnfinished
 		}
 		if r.text[r.at] == end {
-			r.at++
-			if kind == Map && len(v.Items)%2 != 0 {
-				return v, errors.New("a map has a key without a value")
-			}
-			return v, nil
+			break
 		}
 		item, err := r.form(depth + 1)
 		if err != nil {
-			return v, err
+			return Value{}, err
 		}
-		if v.Items == nil {
-			v.Items = make([]Value, 0, 10)
-		}
-		v.Items = append(v.Items, item)
-		if kind == Map && len(v.Items)%2 != 0 {
+		r.open = append(r.open, item)
+		if kind == Map && (len(r.open)-first)%2 != 0 {
 			r.colon()
 		}
 	}
+	r.at++
+	items := r.open[first:]
+	r.open = r.open[:first]
+	switch {
+	case kind == Map && len(items)%2 != 0:
+		return Value{}, errors.New("a map has a key without a value")
+	case len(items) == 0:
+		items = nil
+	case depth > 0: // the next element would overwrite them
+		r.closed = append(r.closed, items...)
+		items = slices.Clip(r.closed[len(r.closed)-len(items):])
+	}
+	return Value{Kind: kind, Items: items}, nil
 }
 
 // colon skips the colon that follows a name in JSON: one that touches the name, or stands between blanks. In EDN one begins a keyword.
@@ -315,29 +343,36 @@ func (r *Reader) colon() {
 
 // token reads up to what ends a word.
 func (r *Reader) token() string {
-	from := r.at
-	for r.at < len(r.text) {
-		switch r.text[r.at] {
-		case ' ', '\t', '\r', '\n', '\f', ',', ';', '"', '(', ')', '[', ']', '{', '}', '\\':
-			return string(r.text[from:r.at])
-		case noBreak[0]:
-			if r.noBreak() {
-				return string(r.text[from:r.at])
-			}
+	rest := r.text[r.at:]
+	for i := range len(rest) {
+		if c := rest[i]; endsToken[c] && (c != noBreak[0] || strings.HasPrefix(rest[i:], noBreak)) {
+			r.at += i
+			return rest[:i]
 		}
-		r.at++
 	}
-	return string(r.text[from:])
+	r.at = len(r.text)
+	return rest
 }
+
+// endsToken has the first bytes of the delimiters.
+var endsToken = func() (table [256]bool) {
+	for _, c := range []byte(" \t\r\n\f,;\"()[]{}\\" + noBreak[:1]) {
+		table[c] = true
+	}
+	return table
+}()
 
 // noBreak is the space that pages in a browser have, and what is copied from them.
 const noBreak = "\u00a0"
 
-func (r *Reader) noBreak() bool { return bytes.HasPrefix(r.text[r.at:], []byte(noBreak)) }
+func (r *Reader) noBreak() bool { return strings.HasPrefix(r.text[r.at:], noBreak) }
 
 // word reads a number or a symbol.
 func (r *Reader) word() (Value, error) {
 	text := r.token()
+	if isDigits(text) {
+		return Value{Kind: Number, Text: text}, nil
+	}
 	if err := checkVisible(text); err != nil {
 		return Value{}, err
 	}
@@ -362,13 +397,25 @@ func (r *Reader) word() (Value, error) {
 	return Value{Kind: Number, Text: Whole(text), Float: strings.ContainsAny(text, ".eE")}, nil
 }
 
+func isDigits(text string) bool {
+	for i := range len(text) {
+		if text[i] < '0' || text[i] > '9' {
+			return false
+		}
+	}
+	return text != ""
+}
+
 // checkVisible rejects a token with a control or format character, which would differ from a token that looks the same.
 func checkVisible(token string) error {
 	for i, c := range token {
+		if ' ' <= c && c <= '~' {
+			continue
+		}
 		if c == utf8.RuneError && token[i] < 0xa0 { // an 8-bit control character, which is not UTF-8
 			c = rune(token[i])
 		}
-		if c < ' ' || c > '~' && unicode.In(c, unicode.Cc, unicode.Cf) {
+		if unicode.In(c, unicode.Cc, unicode.Cf) {
 			return fmt.Errorf("%q contains the invisible character %U; remove it", token, c)
 		}
 	}
@@ -377,7 +424,7 @@ func checkVisible(token string) error {
 
 // Whole rewrites a whole number such as 1.0 or 1e3 as an integer, and returns any other text unchanged.
 func Whole(text string) string {
-	if strings.IndexAny(text, ".eE") < 1 {
+	if isDigits(text) || strings.IndexAny(text, ".eE") < 1 {
 		return text
 	}
 	const exact = 1 << 53 // up to here a float64 is the number that was written
@@ -389,14 +436,14 @@ func Whole(text string) string {
 
 func (r *Reader) character() (Value, error) {
 	r.at++
-	_, n := utf8.DecodeRune(r.text[r.at:])
+	_, n := utf8.DecodeRuneInString(r.text[r.at:])
 	if n == 0 {
 		return Value{}, errUnfinished
 	}
 	from := r.at
 	r.at += n
 	r.token()
-	return Value{Kind: Character, Text: string(r.text[from:r.at])}, nil
+	return Value{Kind: Character, Text: r.text[from:r.at]}, nil
 }
 
 func (r *Reader) str() (Value, error) {
@@ -410,7 +457,7 @@ func (r *Reader) str() (Value, error) {
 			return r.escaped(from, i)
 		case '"':
 			r.at = i + 1
-			return Value{Kind: String, Text: string(r.text[from:i])}, nil
+			return Value{Kind: String, Text: r.text[from:i]}, nil
 		}
 	}
 	return Value{}, errors.New("a string has no closing quote")
@@ -418,7 +465,7 @@ func (r *Reader) str() (Value, error) {
 
 // escaped reads a string that began at from and has its first backslash at i.
 func (r *Reader) escaped(from, i int) (Value, error) {
-	out := append([]byte(nil), r.text[from:i]...)
+	out := []byte(r.text[from:i])
 	for i < len(r.text) {
 		c := r.text[i]
 		i++
@@ -472,7 +519,7 @@ func (r *Reader) unit(i int) (rune, bool) {
 	if i+5 > len(r.text) || r.text[i] != 'u' {
 		return 0, false
 	}
-	v, err := strconv.ParseUint(string(r.text[i+1:i+5]), 16, 16)
+	v, err := strconv.ParseUint(r.text[i+1:i+5], 16, 16)
 	return rune(v), err == nil
 }
 

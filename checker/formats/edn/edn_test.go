@@ -9,7 +9,7 @@ import (
 
 // all reads every form and writes them again.
 func all(text string) (forms []string, err error) {
-	r := NewReader([]byte(text))
+	r := NewReader(text)
 	for {
 		v, err := r.Next()
 		if err == io.EOF {
@@ -70,7 +70,7 @@ func FuzzNext(f *testing.F) {
 	f.Add(`[{:process 0, :value #{1 "a\n"}} #_x (1 \c)]`)
 	f.Add(`{"a":[null,true,-1.5e3],"b":"\u00e4"}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		r := NewReader([]byte(text))
+		r := NewReader(text)
 		for {
 			v, err := r.Next()
 			if err != nil {
