@@ -28,6 +28,9 @@ const maxBesideSize = 64 << 10
 // maxPrograms bounds a file's hosts, services and processes together, because validation compares them in pairs.
 const maxPrograms = 1000
 
+// maxSettings bounds a file's variables and generated files together, because every start of a host handles its own.
+const maxSettings = 10_000
+
 // maxErrors bounds the errors that are shown. Printing one takes a pass over its line, which may be the whole file.
 const maxErrors = 100
 
@@ -70,6 +73,8 @@ type decoder struct {
 	errs  script.Errors
 	// programs counts the hosts, services and processes so far.
 	programs int
+	// settings counts the variables and generated files so far.
+	settings int
 	// extending is set if the keys are added to a value that may be shared, and that has its required keys already.
 	extending bool
 }
@@ -153,6 +158,9 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 		if err := decodeScalar(n, v.Addr().Interface()); err != nil {
 			d.errorf(position(n), "%s: %v", name, err)
 		}
+	case v.Type() == reflect.TypeFor[[]Generated]():
+		d.countSettings(n, len(n.Content))
+		d.decodeList(n, v, name)
 	case v.Kind() == reflect.Slice:
 		d.decodeList(n, v, name)
 	case n.Kind != yaml.MappingNode:
@@ -162,6 +170,7 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 		valid := validKey
 		if name == "env" {
 			valid = validVariable
+			d.countSettings(n, len(n.Content)/2)
 		}
 		d.eachValidPair(n, valid, func(key, value *yaml.Node) {
 			element := reflect.New(v.Type().Elem()).Elem()
@@ -181,6 +190,15 @@ func (d *decoder) countProgram(key *yaml.Node) {
 	if d.programs == maxPrograms+1 {
 		d.errorf(position(key),
 			"the file has more than %d hosts, services and processes; keep those that the nodes need", maxPrograms)
+	}
+}
+
+func (d *decoder) countSettings(n *yaml.Node, count int) {
+	before := d.settings
+	d.settings += count
+	if before <= maxSettings && d.settings > maxSettings {
+		d.errorf(position(n),
+			"the file has more than %d variables and generated files; keep those that the nodes need", maxSettings)
 	}
 }
 

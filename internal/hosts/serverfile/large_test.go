@@ -55,3 +55,13 @@ func BenchmarkParseRepeatedMappings(b *testing.B) {
 		require.NoError(b, err)
 	}
 }
+
+func TestVariablesAndFilesAreLimited(t *testing.T) {
+	atLimit := "name: s\ncommand: [a]\npeer: \"{ip}:1\"\nenv:\n" + numbered("  V%d: a\n", maxSettings-1) +
+		"files:\n  - {path: /a, text: a}\n"
+	_, err := Parse("s.yaml", []byte(atLimit))
+	require.NoError(t, err)
+	_, err = Parse("s.yaml", []byte(atLimit+"  - {path: /b, text: b}\n"))
+	require.ErrorContains(t, err, "the file has more than 10000 variables and generated files")
+	require.Len(t, err, 1)
+}
