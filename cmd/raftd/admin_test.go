@@ -18,6 +18,9 @@ func TestWhatTheClusterCannotDo(t *testing.T) {
 	}
 	got := ask("put key value") // so that there is a leader
 	require.Zero(t, got.code, got.err)
+	c.nodes[0].kill()
+	c.startWith(t, 0, c.peersFlag(0)+",n2=127.0.0.1:1")
+	require.Zero(t, ask("get key").code)
 
 	got = ask("transfer n9")
 	require.Equal(t, exitFailed, got.code)

@@ -75,7 +75,7 @@ func TestEmptyNodeAtTheFormerAddressIsNoOriginal(t *testing.T) {
 	moved := s.copyOf(t, 0)
 	s.serveWiped(t, 0)
 	address := freeAddress(t)
-	n := startNode(t, "--id=n1", "--data", moved, "--listen", address, "--peers", "n1="+address)
+	n := startNode(t, "--id=n1", "--data", moved, "--listen", address, "--peers", "n1="+address+",n2="+s.addresses[1])
 	n.says(t, "serves cluster raftd on "+address)
 }
 

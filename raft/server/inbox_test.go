@@ -44,9 +44,9 @@ func TestRequestsWaitForRoom(t *testing.T) {
 		if now := waiting(); now != last {
 			last, since = now, time.Now()
 		}
-		return last >= maxInbox/value && time.Since(since) > time.Second
+		return last >= maxUnanswered/value-1 && time.Since(since) > time.Second
 	})
-	require.Less(t, last, most*3/4)
+	require.LessOrEqual(t, last, maxUnanswered/value)
 	goOn()
 	for answers := 0; answers < most; {
 		r, err := stream.Recv()

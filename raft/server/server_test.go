@@ -155,6 +155,10 @@ func TestANodeJoinsAndLeaves(t *testing.T) {
 func TestChangesOfMembers(t *testing.T) {
 	t.Parallel()
 	nodes := runCluster(t, 1, nil)
+	leaderOf(t, nodes...).end()
+	growing := nodes[0].cfg
+	growing.Peers = map[raft.NodeID]string{1: growing.Listen, 3: addresses(t, 1)[0]} // n2 stays unknown
+	nodes[0] = run(t, growing)
 	leaderOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, nodes[0]))
 	for says, r := range map[string]*raftpb.ChangeMembersRequest{
