@@ -30,7 +30,7 @@ func TestVersionsAreChecked(t *testing.T) {
 			write(1, 3) + write(2, 4) + write(3, 3) + read("[1 3]"),
 			`^key "7": client 1 read \[1 3\] \(line 8\), expected \[3 3\]$`,
 		},
-		"stale read of version 0": {write(1, 3) + read("[0 nil]"), `read \[0 nil\] \(line 4\), expected \[1 3\]`},
+		"stale read of version 0": {write(1, 3) + read("[0 nil]"), `read nil \(line 4\), expected 3`},
 		"read without a version":  {write(1, 3) + read("[nil 3]"), `^linearizable \| 1 operation completed without a`},
 		"write without a version": {ended(2, "ok", "write", "3") + read("[1 3]"), passes},
 		"repeated version": {

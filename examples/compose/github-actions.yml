@@ -33,17 +33,17 @@ jobs:
       # If your Dockerfile copies a program that is built outside it, build that here.
       - name: The default run
         working-directory: project
-        run: raftsim run --compose . --strict --build --reports ../results --junit ../cases.xml
+        run: raftsim run --compose . --build --reports ../results --junit ../cases.xml
       - name: Random faults
         if: github.event_name != 'schedule'
         working-directory: project
-        run: raftsim fuzz --compose . --strict --time 5m --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
+        run: raftsim fuzz --compose . --time 5m --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
       # The run number gives each night new seeds, and a repeated job the same ones.
       - name: Nightly campaign
         if: github.event_name == 'schedule'
         working-directory: project
         run: >-
-          raftsim fuzz --compose . --strict --seed "${GITHUB_RUN_NUMBER}000000000" --time 1h
+          raftsim fuzz --compose . --seed "${GITHUB_RUN_NUMBER}000000000" --time 1h
           --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
       - uses: actions/upload-artifact@v6
         if: failure()

@@ -25,7 +25,7 @@ func load(t *testing.T, name string) scenarios.File {
 const lostWrites = `
 duration: 3s
 clients: {count: 2, rate: 20/s, keys: 4, mix: {get: 80%, put: 20%}}
-expect: [{always: [election-safety]}, {history: linearizable}]
+expect: {history: linearizable}
 timeline:
   - {repeat: 12, every: 30ms, timeline: [{at: 0s, burst: 1}]}
   - {during: 500ms..1600ms, disk: {end: as-begun}}
@@ -149,7 +149,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 }
 
 func TestLostDataIsTracedToItsCrash(t *testing.T) {
-	x := scenariotest.Parse(t, lostWrites).Explain(1, scenarios.Options{})
+	x := scenariotest.Parse(t, lostWrites).Explain(1, scenariotest.Only(scenarios.Options{}))
 	require.Regexp(t, `(?s)sets disk \{end: as-begun.* n1 crashes.* n1 has lost entries .*12 repetitions`, x.Text())
 }
 

@@ -82,13 +82,14 @@ timeline:
 
 func TestDriftBeyondTheBoundIsOutsideTheFaultModel(t *testing.T) {
 	const drift = "a drift of 50% where clock_drift allows 1%"
-	for _, expect := range []string{"{always: safety}", "{always: [election-safety]}, {history: linearizable}"} {
-		f := scenariotest.Parse(t, slowLeaderClock+"expect: ["+expect+"]")
-		r := f.Run(1, scenarios.Options{})
+	noInvariants := scenariotest.Only(scenarios.Options{})
+	for _, o := range []scenarios.Options{{}, noInvariants} {
+		f := scenariotest.Parse(t, slowLeaderClock+"expect: {history: linearizable}")
+		r := f.Run(1, o)
 		require.Equal(t, scenarios.Violation, r.Verdict)
 		require.Equal(t, "clock-drift", r.Fields.Outside)
 		require.Contains(t, r.Detail, "outside the fault model ("+drift+"): ")
-		d := f.Again(&r, scenarios.Options{}).Explain().Diagnosis
+		d := f.Again(&r, o).Explain().Diagnosis
 		require.Contains(t, d.Text, drift)
 		require.NotEqual(t, raftdef.None, d.Node)
 		require.Equal(t, d.Node, d.Action.Node)
@@ -96,8 +97,8 @@ func TestDriftBeyondTheBoundIsOutsideTheFaultModel(t *testing.T) {
 	}
 
 	// Only reads depend on the bound.
-	counts := `expect: [{always: [election-safety]}, {elections: "== 1"}, {history: unchecked}]`
-	r := scenariotest.Parse(t, slowLeaderClock+counts).Run(1, scenarios.Options{})
+	counts := `expect: [{elections: "== 1"}, {history: unchecked}]`
+	r := scenariotest.Parse(t, slowLeaderClock+counts).Run(1, noInvariants)
 	require.Equal(t, "counts", r.Property)
 	require.Empty(t, r.Fields.Outside)
 }

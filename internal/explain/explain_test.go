@@ -36,11 +36,12 @@ func (g generous) Receive(from raftdef.NodeID, m sim.Message) {
 }
 
 func generously() scenarios.Options {
-	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return generous{r, env}, err
 	}}
+	return scenariotest.Only(o, "election-safety")
 }
 
 const twoLeaders = `
@@ -53,7 +54,7 @@ timeline:
   - at: 3s
     timeout: [n1, n2]
 expect:
-  - always: [election-safety]
+  - always: safety
 `
 
 func texts(x scenarios.Explanation) []string {
@@ -95,7 +96,7 @@ func TestAnExplanationHasWhatLedToIt(t *testing.T) {
 func TestAnExplanationIsAPageAtMost(t *testing.T) {
 	f, err := scenarios.Load(scenarios.Chaos)
 	require.NoError(t, err)
-	x := f.Explain(1, generously())
+	x := f.Explain(1, scenarios.Options{Boot: generously().Boot})
 	require.NotEmpty(t, x.Lines)
 	require.LessOrEqual(t, len(x.Lines), 40)
 	for i, l := range x.Lines {
@@ -160,7 +161,7 @@ timeline:
   - during: 2500ms..2800ms
     crash: n3
 expect:
-  - always: [election-safety]
+  - always: safety
   - history: linearizable
 `
 
@@ -168,17 +169,18 @@ expect:
 // old leader had not heard of. What came later had no part in it.
 func TestAStaleReadIsExplained(t *testing.T) {
 	f := scenariotest.Parse(t, cutOffLeader)
+	o := scenariotest.Only(scenarios.Options{})
 	for seed := uint64(1); seed <= 4; seed++ {
-		r := f.Run(seed, scenarios.Options{})
+		r := f.Run(seed, o)
 		require.Equal(t, "linearizability", r.Property)
-		x := f.Explain(seed, scenarios.Options{})
+		x := f.Explain(seed, o)
 		read := r.Linearizability.Culprit().Operation
 		require.Regexp(t, fmt.Sprintf(`^client %d read %s from k1 after client`, read.Client, read.Result.Value), x.Summary)
 		require.Equal(t, read.Return, x.Lines[len(x.Lines)-1].At, "the explanation ends at the verdict's operation")
 		all := strings.Join(texts(x), "\n")
 		require.Regexp(t, `n1's clock runs 50% slow`, all)
 		require.Regexp(t, `the network is partitioned into n1 \| n2 and n3`, all)
-		term := fmt.Sprint(f.Run(seed, scenarios.Options{StopAt: read.Return}).Term)
+		term := fmt.Sprint(f.Run(seed, scenariotest.Only(scenarios.Options{StopAt: read.Return})).Term)
 		require.Regexp(t, `n\d receives a vote from n\d in term `+term+`: becomes leader of term `+term, all)
 		require.Regexp(t, `client \d+ asks n1 to read k1; n1 still believes it is the leader, `+
 			`although n\d was elected in term `+term, all)
@@ -363,7 +365,8 @@ expect:
 
 func TestWrongReadDoesNotReplaceAnotherFailure(t *testing.T) {
 	f := scenariotest.Parse(t, cutOffLeader)
-	r := f.Run(1, scenarios.Options{})
+	o := scenariotest.Only(scenarios.Options{})
+	r := f.Run(1, o)
 	r.Finding, r.Property, r.Code, r.Detail, r.Event = nil, "state-machine-safety", "", "an earlier failure", 100
-	require.Contains(t, f.Again(&r, scenarios.Options{}).Explain().Summary, "State Machine Safety")
+	require.Contains(t, f.Again(&r, o).Explain().Summary, "State Machine Safety")
 }

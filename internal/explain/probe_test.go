@@ -21,7 +21,8 @@ func TestWrongReadOfTheProbeIsExplainedWithItsWrite(t *testing.T) {
 			return q.Op == kv.Get
 		},
 	})
-	f := scenariotest.Parse(t, "duration: 1s\nexpect: [{always: [election-safety]}, {liveness: core}]")
+	o = scenariotest.Only(o)
+	f := scenariotest.Parse(t, "duration: 1s\nexpect: {liveness: core}")
 	for seed := uint64(1); seed <= 5; seed++ {
 		r := f.Run(seed, o)
 		require.Equal(t, "probe-missed-its-write", r.Code)

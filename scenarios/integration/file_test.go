@@ -77,7 +77,7 @@ func TestParseReadsUTF16(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, text, string(f.Source))
 		_, err = scenarios.Parse("x.yaml", wide[:len(wide)-1])
-		require.ErrorContains(t, err, "is not UTF-8")
+		require.ErrorContains(t, err, "x.yaml:3:11: duration:", "half a character is an invalid one")
 	}
 }
 

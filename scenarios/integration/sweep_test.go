@@ -128,9 +128,9 @@ func TestArtifacts(t *testing.T) {
 		}
 		return q.Op == kv.Get
 	}})
-	f := scenariotest.Parse(t, "duration: 1s\nexpect: [{always: [election-safety]}, {history: linearizable}]"+scenariotest.Clients)
+	f := scenariotest.Parse(t, "duration: 1s\nexpect: {history: linearizable}"+scenariotest.Clients)
 	folder := t.TempDir()
-	paths, err := f.WriteArtifacts(folder, 1, lying)
+	paths, err := f.WriteArtifacts(folder, 1, scenariotest.Only(lying))
 	require.NoError(t, err)
 	require.Len(t, paths, 4)
 	trace, err := os.ReadFile(filepath.Join(folder, scenarios.TraceFile))
@@ -139,7 +139,7 @@ func TestArtifacts(t *testing.T) {
 	require.Contains(t, string(trace), "linearizability: ")
 	read, err := scenarios.OpenTrace(filepath.Join(folder, scenarios.TraceFile))
 	require.NoError(t, err)
-	require.NoError(t, read.Verify(lying, "go test"))
+	require.NoError(t, read.Verify(scenariotest.Only(lying), "go test"))
 	read.Close()
 	page, err := os.ReadFile(filepath.Join(folder, scenarios.PictureFile))
 	require.NoError(t, err)

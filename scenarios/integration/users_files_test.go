@@ -75,7 +75,7 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	}{
 		"pass":          {passes, "--- PASS: TestScenarios/mine", true},
 		"shrunk":        {strings.Replace(fails, "expect: [", "expect: [{violates: leader-elected}, ", 1), "PASS", true},
-		"not exercised": {passes + stop, "not tested in any of the 2 runs that passed: line 4: stop", true},
+		"not exercised": {passes + stop, "inconclusive: no run has carried out line 4: stop", false},
 		"inconclusive":  {passes + stop + `expect: [{elections: "> 9"}]`, "cannot check counts", false},
 		"invalid":       {"name: x\n", "duration is missing", false},
 		"other subject": {passes + "subject: etcd\n", "recorded with etcd", false},
@@ -121,14 +121,15 @@ func TestGoTestFailsADeadCluster(t *testing.T) {
 		dead = head + "network: {loss: 100%}\n"
 		late = head + "timeline: [{at: 1s, apply: 1h}]\n"
 	)
-	for _, c := range []struct{ text, strict, failure string }{
-		{dead, "false", `expect {first_leader: ">= 4s"}`},
-		{dead + `expect: {first_leader: ">= 4s"}`, "true", ""},
-		{dead + "expect: {during: 0s..4s, leader: none}", "true", ""},
-		{late, "false", ""},
-		{late, "true", "did not work in 2 of 2 runs: no request was answered from"},
+	for _, c := range []struct{ text, flags, failure string }{
+		{dead, "", `expect {first_leader: ">= 4s"}`},
+		{dead + `expect: {first_leader: ">= 4s"}`, "", ""},
+		{dead + "expect: {during: 0s..4s, leader: none}", "", ""},
+		{dead, "-raftsim.strict=false", ""},
+		{late, "-raftsim.strict=false", ""},
+		{late, "", "did not work in 2 of 2 runs: no request was answered from"},
 	} {
-		out, passed := goTest(t, map[string]string{"mine.yaml": c.text}, "-raftsim.strict="+c.strict)
+		out, passed := goTest(t, map[string]string{"mine.yaml": c.text}, strings.Fields(c.flags)...)
 		require.Equal(t, c.failure == "", passed, out)
 		require.Contains(t, out, c.failure)
 	}

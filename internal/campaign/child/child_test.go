@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	if has("command") {
 		cli.Main(leases(has("bug")))
 	}
-	if has("opt-in") {
+	if _, isUser := os.LookupEnv(traitsVariable); has("opt-in") || !isUser {
 		suite.AllowChildProcesses()
 	}
 	if has("locks") && os.Mkdir("lock", 0o700) != nil {
@@ -72,10 +72,13 @@ func leases(ownClock bool) *subject.Subject {
 	if has("1970") {
 		epoch = time.Unix(1, 0)
 	}
-	under := subject.Application[int64, bool]{
+	return withWaiver(subject.Application[int64, bool]{
 		Name: "lease", New: func() subject.StateMachine[int64, bool] { return &lease{ownClock: ownClock} },
 		Generate: func(t subject.Turn[bool]) int64 { return epoch.Add(t.Now).Unix() },
-	}.Subject()
+	}.Subject())
+}
+
+func withWaiver(under *subject.Subject) *subject.Subject {
 	if has("waived") {
 		under.Unjudged = []string{"replicas-identical/clock"}
 	}
@@ -124,12 +127,14 @@ func TestOutcomes(t *testing.T) {
 		code   int
 		output string
 	}{
-		"opt-in":            {0, passes},
-		"opt-in cleans":     {0, passes},
-		"opt-in waived":     {0, `\APASS\n\z`},
-		"opt-in second bug": {1, clockBug},
-		"bug":               {0, `not fully tested: .*add suite.AllowChildProcesses\(\) to TestMain`},
-		"opt-in locks bug":  {0, `not fully tested: .*did not reach this test.*the lock is held.*` + child.Variable},
+		"opt-in":              {0, passes},
+		"opt-in cleans":       {0, passes},
+		"opt-in waived":       {0, `\APASS\n\z`},
+		"opt-in second bug":   {1, clockBug},
+		"bug":                 {1, `call suite.AllowChildProcesses\(\) in TestMain, or else .*Unjudged`},
+		"waived":              {0, passes},
+		"opt-in locks waived": {0, passes},
+		"opt-in locks bug":    {1, `(?s)did not reach this test.*the lock is held.*` + child.Variable + `.*Unjudged`},
 	} {
 		out, code := asUser(t, t.TempDir(), traits, "-test.run=TestUser/scenario")
 		require.Equal(t, want.code, code, "%s: %s", traits, out)
@@ -138,7 +143,7 @@ func TestOutcomes(t *testing.T) {
 }
 
 func TestEachChildHasItsOwnTemporaryDirectory(t *testing.T) {
-	for traits, children := range map[string]int{"opt-in": 6, "": 0, "opt-in waived": 0} {
+	for traits, children := range map[string]int{"opt-in": 6, "waived": 0, "opt-in waived": 0} {
 		dir := t.TempDir()
 		out, code := asUser(t, dir, traits+" records", "-test.run=TestUser/scenario")
 		require.Zero(t, code, out)
@@ -171,7 +176,7 @@ func TestPrintedStepsFailUntilFixed(t *testing.T) {
 	steps, _, _ = strings.Cut(steps, "`")
 	require.Regexp(t, `\A\s*wait \S+(\s+apply .*){2}\s*\z`, steps, out)
 	requireSteps(t, steps, map[string]string{
-		"opt-in 1970 bug": clockBug, "opt-in 1970": passes, "1970 bug": "inconclusive: .*AllowChildProcesses",
+		"opt-in 1970 bug": clockBug, "opt-in 1970": passes, "1970 bug": "AllowChildProcesses",
 	})
 }
 
@@ -196,7 +201,7 @@ func requireSteps(t *testing.T, steps string, outputs map[string]string) {
 
 func TestFuzzTestsTheClock(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for traits, want := range map[string]string{"opt-in bug": clockBug, "opt-in": `PASS`, "bug": "not fully tested"} {
+	for traits, want := range map[string]string{"opt-in bug": clockBug, "opt-in": `PASS`, "bug": "AllowChildProcesses"} {
 		dir := t.TempDir()
 		out, _ := asUser(t, dir, traits, "-test.run=^$", "-test.fuzz=FuzzUser", "-test.fuzztime=12x",
 			"-test.parallel=1", "-test.fuzzcachedir="+dir)

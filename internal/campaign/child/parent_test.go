@@ -117,7 +117,7 @@ func TestSubtestsOfUser(t *testing.T) {
 func TestChildSkipsOtherSubtests(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for traits, want := range map[string]string{"": passes, "bug": clockBug} {
-		out, _ := asUser(t, t.TempDir(), "opt-in phases "+traits, "-test.run=SubtestsOfUser", "-raftsim.strict")
+		out, _ := asUser(t, t.TempDir(), "opt-in phases "+traits, "-test.run=SubtestsOfUser")
 		require.Regexp(t, want, out)
 	}
 }
@@ -162,28 +162,29 @@ func TestCloseOfUser(t *testing.T) {
 		}
 		return int64(turn.Serial)
 	}
+	under := func() *subject.Subject { return withWaiver(app.Subject()) }
 	if has("steps") {
-		suite.Steps(t, app.Subject(), "apply 1\nrestart")
+		suite.Steps(t, under(), "apply 1\nrestart")
 		return
 	}
 	if has("varies") {
-		suite.Scenario(t, scenario, scenarios.Options{Subject: app.Subject()})
+		suite.Scenario(t, scenario, scenarios.Options{Subject: under()})
 		return
 	}
 	if has("twice") {
-		runs(t, app.Subject())
+		runs(t, under())
 	}
 	if has("files") { // the runs read a relative path, and the clean-up removes it
 		require.NoError(t, os.WriteFile("short.yaml", []byte(scenario), 0o600))
 		t.Cleanup(func() { require.NoError(t, os.RemoveAll("short.yaml")) })
-		suite.Scenario(t, "short.yaml", scenarios.Options{Subject: app.Subject()})
+		suite.Scenario(t, "short.yaml", scenarios.Options{Subject: under()})
 		require.FileExists(t, "short.yaml")
 	}
 	var ran bool
 	if has("encloses") {
-		t.Run("inner", func(t *testing.T) { ran = runs(t, app.Subject()) })
+		t.Run("inner", func(t *testing.T) { ran = runs(t, under()) })
 	} else {
-		ran = runs(t, app.Subject())
+		ran = runs(t, under())
 	}
 	if has("counts") {
 		assert.Zero(t, open.Load())
@@ -296,12 +297,12 @@ func TestMachinesThatHiddenCodeCanUseStayOpen(t *testing.T) {
 }
 
 func TestFailureSaysThatCloseWasNotCalled(t *testing.T) {
-	const note = `has a Close method, but it is not called: .*TestMain.*Application\.Close`
+	const note = `has a Close method, but it is not called: .*Unjudged.*Application\.Close`
 	for traits, failure := range map[string]string{
 		"new-panics": "no-panic/panic", "new-exits": "process-exit", "varies": "runs-differ",
 		"new-panics steps": "New panicked", "checks": "Should be zero", "checks steps": "Should be zero",
 	} {
-		out, _ := asUser(t, t.TempDir(), traits, "-test.run=CloseOfUser")
+		out, _ := asUser(t, t.TempDir(), traits+" waived", "-test.run=CloseOfUser")
 		require.Contains(t, out, failure, traits)
 		require.Regexp(t, note, out, traits)
 	}

@@ -207,7 +207,7 @@ func (h *Hunter) once(ctx context.Context, raftsim string, m *Mutant, q quarry) 
 	lines.Buffer(nil, mostLine)
 	for !c.Caught && broken == nil && lines.Scan() {
 		silence.Reset(patience)
-		broken = h.take(&c, lines.Bytes(), q)
+		broken = h.take(&c, m, lines.Bytes(), q)
 	}
 	if c.Caught || broken != nil {
 		end(errCaught)
@@ -230,7 +230,7 @@ func (h *Hunter) once(ctx context.Context, raftsim string, m *Mutant, q quarry) 
 }
 
 // take counts one run, as `raftsim run --json` prints it.
-func (h *Hunter) take(c *Catch, line []byte, q quarry) error {
+func (h *Hunter) take(c *Catch, m *Mutant, line []byte, q quarry) error {
 	var run struct {
 		Seed                                        uint64
 		Scenario, Verdict, Property, Detail, Replay string
@@ -243,17 +243,27 @@ func (h *Hunter) take(c *Catch, line []byte, q quarry) error {
 	switch {
 	case run.Verdict == string(scenarios.Error):
 		c.Errors++
-	case run.Verdict != string(scenarios.Violation) || h.Property != "" && run.Property != h.Property:
-	default:
+	case h.counts(scenarios.Verdict(run.Verdict), run.Property):
 		shipped := h.shipped(run.Scenario, run.Seed, q.without)
-		if shipped.Verdict == scenarios.Violation {
+		if h.counts(shipped.Verdict, shipped.Property) {
 			c.Alarms = append(c.Alarms, shipped.Replay())
 			return nil
 		}
 		c.Caught, c.Property, c.Detail, c.Replay = true, run.Property, run.Detail, run.Replay
+		if c.Replay == "" { // an expected violation is a pass, which prints no command
+			c.Replay = shipped.Replay() + " --mutant " + m.Argument
+		}
 		c.File, c.Seed = shipped.File, run.Seed
 	}
 	return nil
+}
+
+// counts reports whether a run has the violation that the hunter looks for. A file of [Checkout.Alone] passes by it.
+func (h *Hunter) counts(verdict scenarios.Verdict, property string) bool {
+	if h.Property != "" {
+		return property == h.Property && (verdict == scenarios.Violation || verdict == scenarios.Pass)
+	}
+	return verdict == scenarios.Violation
 }
 
 // shipped plays a run with the core of this process, which has no fault that anybody put there.

@@ -30,8 +30,11 @@ func followMutant(t *testing.T, name, check, path string, first uint64) {
 		lifecycle.Edited: {bug, edit + switched.Edited},
 		lifecycle.Fixed:  {edit + switched.Edited},
 	}
+	file, err := scenarios.Load(path)
+	require.NoError(t, err)
 	lifecycle.Follow(t, lifecycle.Bug{
-		Program: program, Install: func(v lifecycle.Version) []string { return versions[v] },
+		Expected: check != "" && file.Scenario != nil && file.Scenario.Violates() == check,
+		Program:  program, Install: func(v lifecycle.Version) []string { return versions[v] },
 		Find: []string{path, "--seeds", fmt.Sprintf("%d..%d", first, first+9)}, Check: check, ShrinkRuns: 300,
 		Scripted: check == "", // some stored catches are
 	})
@@ -45,7 +48,7 @@ func TestLifeCycleOfEveryCheck(t *testing.T) {
 	}{
 		"election-safety":       {"duplicate-votes-counted", "", true},
 		"leader-append-only":    {"leader-drops-uncommitted", "", true},
-		"log-matching":          {mutant: "prev-term-unchecked", scenario: "testdata/diverged-log.yaml"},
+		"log-matching":          {"prev-term-unchecked", "testdata/diverged-log.yaml", true},
 		"leader-completeness":   {"vote-without-log-check", "", true},
 		"state-machine-safety":  {"commit-past-verified", "", true},
 		"committed-entries":     {mutant: "joint-by-one-majority"},

@@ -37,9 +37,9 @@ func Drawn() ([]scenarios.File, error) {
 	return all, nil
 }
 
-// Alone returns a copy of f that checks only one of [checker.Properties], so that no other check fails first. For
-// linearizability, it also keeps one invariant that ignores reads. Panics and failed boots remain violations. The copy
-// is written to the cache, where replay commands find it.
+// Alone returns a copy of f that expects a violation of one of [checker.Properties] or of linearizability, and turns
+// the other invariants off, so that none fails first. `always` must name one, so an unrelated invariant remains. The
+// copy is written to the cache, where replay commands find it.
 func (c *Checkout) Alone(f scenarios.File, property string) (scenarios.File, error) {
 	text, err := alone(f, property)
 	if err != nil {
@@ -53,10 +53,11 @@ func (c *Checkout) Alone(f scenarios.File, property string) (scenarios.File, err
 }
 
 func alone(f scenarios.File, property string) ([]byte, error) {
-	always, history := property, property == script.Linearizability
-	if known := checker.Properties(); history {
-		always = "election-safety"
-	} else if !slices.Contains(known, property) {
+	unrelated := "client-once"
+	if property == unrelated {
+		unrelated = "election-safety"
+	}
+	if known := checker.Properties(); property != script.Linearizability && !slices.Contains(known, property) {
 		return nil, fmt.Errorf("%s cannot be checked alone: want one of %s", property, strings.Join(known, ", "))
 	}
 	var text strings.Builder
@@ -69,19 +70,14 @@ func alone(f scenarios.File, property string) ([]byte, error) {
 			text.WriteString(line)
 		}
 	}
-	fmt.Fprintf(&text, "\nexpect:\n  - always: [%s]\n", always)
-	if history {
-		text.WriteString("  - history: linearizable\n")
-	}
+	fmt.Fprintf(&text, "\nexpect:\n  - always: [%s]\n  - violates: %s\n", unrelated, property)
 	out := []byte(text.String())
 	made, err := scenarios.Parse(f.Path, out)
 	if err != nil {
 		return nil, fmt.Errorf("%s with %s alone: %w", f.Path, property, err)
 	}
-	if x := made.Scenario.Expect; len(x) == 1 && !history || len(x) == 2 && history {
-		if a, ok := x[0].Want.(script.Always); ok && slices.Equal(a.Properties, []string{always}) {
-			return out, nil
-		}
+	if len(made.Scenario.Expect) == 2 && made.Scenario.Violates() == property {
+		return out, nil
 	}
 	return nil, fmt.Errorf("%s: cannot replace expect unless it starts in the first column", f.Path)
 }

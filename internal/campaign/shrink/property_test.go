@@ -89,7 +89,7 @@ func TestShrinkingKeepsTheCause(t *testing.T) {
 		{name: "named leader", expect: "{during: 1s..3s, leader: n1}"},
 		{name: "leader within", expect: "{leader: elected, within: {terms: 1}, of: timeout}", target: "[n1, n2]",
 			extra: "{at: 1300ms, timeout: n3}"},
-		{name: "history", expect: "{always: [election-safety]}, {history: linearizable}", options: readsLocally},
+		{name: "history", expect: "{history: linearizable}", options: scenariotest.Only(readsLocally)},
 		{name: "members", expect: "{by: 2s, members: [n1, n2, n3, n4]}", target: "[n1, n2]", extra: "{at: 1300ms, join: n4}"},
 		{name: "lag", expect: `{by: 2s, lag: "<= 5"}`, target: "n2"},
 		{name: "leaderless", expect: `{leaderless: "< 50ms"}`},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -24,9 +25,10 @@ func (s *shrinker) cutDown() {
 	}
 }
 
-// failureEnd returns the time after which nothing can have caused a failure. An outage is checked only later.
+// failureEnd returns the time after which nothing can have caused a failure. A single outage is checked only later. A
+// total, such as the time without a leader, may need a period after its longest one.
 func failureEnd(r *scenarios.Result) time.Duration {
-	if r.Property == script.TimingHolds {
+	if r.Property == script.TimingHolds && (r.Code == failure.Downtime.Code || r.Code == failure.Failover.Code) {
 		return cmp.Or(r.Fields.To, r.At)
 	}
 	return r.At

@@ -183,12 +183,14 @@ func requireJSONAndReplayAgree(t *testing.T, path string, run said) {
 	}
 }
 
-// requireRetestAgrees allows retest to be stricter than run, because it also tries fresh seeds.
+// requireRetestAgrees allows retest to be stricter than run, because it also tries fresh seeds. It does not
+// require the file's steps, because a fix may remove the event that one awaits.
 func requireRetestAgrees(t *testing.T, path string, run said) {
 	got := raftsim(t, "retest", path, "--failed", "9/9", "--json")
 	var record retestRecord
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record), got.err)
-	if got.code == console.ExitPass || run.code == console.ExitViolation {
+	lacksOnlySteps := strings.Contains(run.out, "no run has carried out") && !strings.Contains(run.out, "no run has tested")
+	if (got.code == console.ExitPass && !lacksOnlySteps) || run.code == console.ExitViolation {
 		require.Equal(t, run.code, got.code, got.out)
 	}
 	if got.code != console.ExitViolation {

@@ -141,7 +141,7 @@ testdata/malformed.jsonl: line 5: not JSON: unterminated object
 	for path, says := range map[string]string{
 		"nope.jsonl":   "raftsim: open nope.jsonl: no such file or directory\n",
 		"folder":       "skipped 1 other file in folder: x\nraftsim: no history in directory folder; looked for files",
-		"binary.jsonl": "binary.jsonl: line 1: not UTF-8\n",
+		"binary.jsonl": "binary.jsonl: the file is neither UTF-8 nor UTF-16 with a byte-order mark",
 		"calm.yaml":    "calm.yaml: line 2: not JSON",
 	} {
 		for _, flag := range []string{"--json", "--json=false"} {

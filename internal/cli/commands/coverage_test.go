@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
 )
 
@@ -20,7 +21,7 @@ network: {loss: 5%}
 timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart: candidate}]
 `})
 	got := raftsim(t, "run", "calm.yaml", "crash.yaml", "--seeds", "1..50", "--coverage")
-	require.Zero(t, got.code, got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, "the restart is never carried out: %s", got.err)
 	require.Regexp(t, `(?m)^faults that took effect: crash 50 of 50, join 50 of 50, restart 0 of 50, message lost \d+$`,
 		got.out)
 	require.Contains(t, got.out, "\ncluster states reached, by group:\n")

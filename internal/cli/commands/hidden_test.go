@@ -25,7 +25,7 @@ func staleReads(t *testing.T) string {
 
 func TestMissedExpectationDoesNotHideAStaleRead(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": staleReads(t) + `  - {during: 1s..5s, elections: "> 100"}`})
-	got := raftsim(t, "run", "a.yaml", "--seed", "1", "--json")
+	got := raftsim(t, "run", "a.yaml", "--seed", "1", "--json", "--without", "refinement")
 	require.Equal(t, "linearizability", records(t, got.out)[0].Property)
 	got = raftsim(t, "run", "a.yaml@cluster={nodes: 3}", "--seed", "1", "--json")
 	require.Equal(t, "counts", records(t, got.out)[0].Property)

@@ -80,17 +80,17 @@ func TestSavedFailureIsFoundAfterAnEdit(t *testing.T) {
 
 func TestLostFailureIsNoPass(t *testing.T) {
 	printed, place := saveInEveryForm(t)
-	for saved, code := range map[string]int{printed: 3, place: 0, "trace.txt": 3, "": 3} {
-		out := remembering(t, mine(""), code, "replay "+saved)
+	for _, saved := range []string{printed, place, "trace.txt", ""} {
+		out := remembering(t, mine(""), console.ExitInconclusive, "replay "+saved)
 		require.Contains(t, out, "\nNOT REPRODUCED: the recorded no-panic/panic (")
 		require.NotContains(t, out, "PASS")
 		check := regexp.MustCompile(`check a fix: raftsim (.*)`).FindStringSubmatch(out)
 		require.NotNil(t, check, out)
 		require.Contains(t, remembering(t, mine(""), 0, check[1]+" --failed 9/9"), "gone: no-panic/panic")
 	}
-	require.Contains(t, remembering(t, mine(""), 0, "replay --details "+place), "  not reproduced\n")
-	require.Contains(t, remembering(t, mine(""), 0, "replay --json "+place), `"reproduced":false`)
-	require.Contains(t, remembering(t, mine(""), console.ExitNothingRan, "shrink "+place), "raftsim retest")
+	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay --details "+place), "  not reproduced\n")
+	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay --json "+place), `"reproduced":false`)
+	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "shrink "+place), "raftsim retest")
 }
 
 func TestAnotherFailureIsNotTheRecordedOne(t *testing.T) {
@@ -99,7 +99,7 @@ func TestAnotherFailureIsNotTheRecordedOne(t *testing.T) {
 	require.Contains(t, remembering(t, unlucky(1, "bug"), 1, "replay "+place),
 		"FAIL: no-panic/panic, not the recorded no-panic/halt")
 	require.Regexp(t, `(?s)has another failure: no-panic.*NOT REPRODUCED`,
-		remembering(t, unlucky(2, "bug"), 0, "replay "+place))
+		remembering(t, unlucky(2, "bug"), console.ExitInconclusive, "replay "+place))
 	remembering(t, unlucky(2, "bug"), console.ExitInconclusive, "replay --search 40 "+place)
 }
 

@@ -204,7 +204,7 @@ expect:
   - always: safety
 `})
 	got := raftsim(t, "run", "--details", "vain.yaml")
-	require.Zero(t, got.code)
+	require.Equal(t, console.ExitInconclusive, got.code)
 	require.Contains(t, got.out,
 		"vain: not tested in any of the 30 runs that passed: line 7: crash: no node matched the selector (")
 

@@ -40,7 +40,7 @@ func TestShortPassSaysWhatWasTested(t *testing.T) {
 
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "crash")
 	require.NotRegexp(t, `(?m)^tested:.*crash recovery`, got.out)
-	require.Regexp(t, `\nnot tested: .*crashes(?s:.*)\nINCOMPLETE: no failure, but no test of crash recovery `, got.out)
+	require.Regexp(t, `\nnot tested: +crash recovery: it needs the fault crash(?s:.*)\nPASS `, got.out)
 
 	withoutDeclaration(t)
 	require.Regexp(t, `^tested: +the built-in Raft: (?s:.*) reads and writes are linearizable`,

@@ -181,6 +181,9 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 			file.Path, seed, original.Detail)
 	}
 	run.ReportLoss(s, original, &f.mutant)
+	if run.Lost() && original.Verdict == scenarios.Pass {
+		return console.Exit(console.ExitInconclusive)
+	}
 	if run.LacksSelected(original) {
 		return console.Exit(console.ExitNothingRan)
 	}

@@ -93,14 +93,16 @@ expect: [{history: linearizable}]
 	require.Equal(t, console.ExitInconclusive, got.code, got.out)
 	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
 	writeKnown(t, knownEntry.FindString(got.out))
-	require.Zero(t, raftsim(t, "run", "--details", "x.yaml", "--known", "known.yaml").code)
+	require.Contains(t, exits(t, console.ExitInconclusive, "run x.yaml --known known.yaml"), "the cluster did not work")
+	exits(t, console.ExitPass, "run x.yaml --known known.yaml --strict=false")
 }
 
 func TestClusterThatServesNothingIsIncompleteEverywhere(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\nduration: 3s\nseeds: 1\nclients: {count: 2}\n" +
 		"network: {loss: 100%, messages: [AppendEntries]}\nexpect: {liveness: core}\n"})
 	for _, command := range []string{"run x.yaml", "replay x.yaml --seed 1", "fuzz x.yaml --count 5"} {
-		require.Regexp(t, `\nINCOMPLETE.*did not work`, exits(t, console.ExitPass, command))
+		require.Regexp(t, `\nINCONCLUSIVE.*did not work`, exits(t, console.ExitInconclusive, command))
+		require.Regexp(t, `\nINCOMPLETE.*did not work`, exits(t, console.ExitPass, command+" --strict=false"))
 	}
 }
 
@@ -113,8 +115,8 @@ func TestSettingsThatAllowNoElectionAreNoPass(t *testing.T) {
 		out := exits(t, console.ExitInconclusive, command)
 		require.Regexp(t, `election_timeout\s+150ms..300ms\s+and\s+latency\s+160ms..200ms`, out, command)
 	}
-	require.Contains(t, exits(t, console.ExitPass, "run x.yaml"), "\nINCOMPLETE")
-	require.Contains(t, exits(t, console.ExitPass, "run x.yaml --details"), "incomplete")
+	require.Contains(t, exits(t, console.ExitInconclusive, "run x.yaml"), "the cluster did not work")
+	require.Contains(t, exits(t, console.ExitPass, "run x.yaml --details --strict=false"), "incomplete")
 }
 
 func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {

@@ -24,7 +24,7 @@ func TestVerdictIsTheLastLineOfEveryView(t *testing.T) {
 		for _, command := range []string{
 			"run", "run --details", "run --coverage", "replay --seed 1", "replay --seed 1 --details", "replay --seed 1 --log",
 		} {
-			out := exits(t, code, command+" "+verdict+".yaml")
+			out := exits(t, code, command+" --strict=false "+verdict+".yaml")
 			require.Regexp(t, `\n`+verdict+`.*\n$`, out, command)
 			require.Regexp(t, `(?m)^available: +(first|no) leader `, out, command)
 			if verdict == "FAIL" {
@@ -46,8 +46,8 @@ func TestLayoutsAgreeOnTheVerdictAndItsReason(t *testing.T) {
 	}{
 		{"PASS.yaml", "PASS", 0},
 		{"FAIL.yaml", "FAIL: leader-elected/never-elected", console.ExitViolation},
-		{"INCOMPLETE.yaml", "INCOMPLETE" + outage, 0},
-		{"INCOMPLETE.yaml --strict", "INCONCLUSIVE" + outage, console.ExitInconclusive},
+		{"INCOMPLETE.yaml --strict=false", "INCOMPLETE" + outage, 0},
+		{"INCOMPLETE.yaml", "INCONCLUSIVE" + outage, console.ExitInconclusive},
 	} {
 		// A rule adds a summary to the detailed layout.
 		for _, command := range []string{"run", "run rules/late-votes", "replay"} {
@@ -66,8 +66,8 @@ func TestVerdictOfACampaignHasItsReason(t *testing.T) {
 		out := exits(t, obligation.Unfinished.ExitCode(), "merge half.jsonl"+layout)
 		require.Regexp(t, `\nINCONCLUSIVE: the campaign has runs left \(.*\)\n$`, out)
 
-		out = exits(t, 0, "fuzz INCOMPLETE.yaml --count 2"+layout)
-		require.Regexp(t, `\nINCOMPLETE: no failure, but the cluster did not work \(.*\)\n$`, out)
+		out = exits(t, console.ExitInconclusive, "fuzz INCOMPLETE.yaml --count 2"+layout)
+		require.Regexp(t, `\nINCONCLUSIVE: no failure, but the cluster did not work \(.*\)\n$`, out)
 		require.NotContains(t, out, "all passed")
 	}
 }
@@ -75,7 +75,7 @@ func TestVerdictOfACampaignHasItsReason(t *testing.T) {
 func TestOutageHasALabelOfItsOwn(t *testing.T) {
 	inDirectoryWithEachVerdict(t)
 	for _, command := range []string{"run INCOMPLETE.yaml", "replay INCOMPLETE.yaml --seed 1"} {
-		out := exits(t, console.ExitPass, command)
+		out := exits(t, console.ExitInconclusive, command)
 		require.Regexp(t, `(?m)^outage: +no leader was elected.*\n +if that is intended, expect \{`, out, command)
 		require.NotContains(t, out, "a working cluster", command)
 	}
@@ -87,7 +87,7 @@ func TestStrictMakesOnlyAnIncompleteResultInconclusive(t *testing.T) {
 		"run INCOMPLETE.yaml", "replay INCOMPLETE.yaml --seed 1", "fuzz INCOMPLETE.yaml --count 2 --out out.jsonl",
 		"merge out.jsonl",
 	} {
-		out := exits(t, console.ExitInconclusive, command+" --strict")
+		out := exits(t, console.ExitInconclusive, command)
 		require.Regexp(t, `\nINCONCLUSIVE: no failure, but the cluster did not work.*\n`, out)
 	}
 	exits(t, console.ExitPass, "run --strict PASS.yaml")

@@ -26,7 +26,7 @@ func TestStallNamesTheFollowerWhoseExchangeRepeats(t *testing.T) {
 				m.To = 3
 			}
 		})
-		return scenariotest.Play(t, "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic]}", o)
+		return scenariotest.Play(t, "duration: 100ms\norigin: fuzz", o)
 	}
 	r := run(false)
 	requireStall(t, r, "follower-rejects")
@@ -55,7 +55,7 @@ func TestSnapshotIsNotBlamedOnceTheLeaderBacksUp(t *testing.T) {
 	require.Contains(t, r.Detail, "replies that it has not installed it")
 }
 
-const threeNodes = "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic]}"
+const threeNodes = "duration: 100ms\norigin: fuzz"
 
 // besideSilence has n2 accept one append, and n3 get all later ones: first those up to entry 25, and then next.
 func besideSilence(next func(now time.Duration) []exchange) scenarios.Options {

@@ -41,8 +41,8 @@ func runAfterLibraryBug(t *testing.T, acceptsUntil time.Duration, messages ...*w
 			}
 		})
 	}
-	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic, durable-promises]}"
-	return scenariotest.Play(t, text, o)
+	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: fuzz"
+	return scenariotest.Play(t, text, scenariotest.Only(o, "monotonic", "durable-promises"))
 }
 
 func progressUnchecked(r scenarios.Result) bool {

@@ -55,7 +55,7 @@ func TestDigestsAwaitOnlyARepairThatAdvances(t *testing.T) {
 		}
 		o.Subject.Declared.Have |= capability.Digests
 		o.Without = "progress"
-		const text = "duration: 1s\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic], replicas: identical}"
+		const text = "duration: 1s\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {replicas: identical}"
 		return scenariotest.Play(t, text, o)
 	}
 	r := run(1)

@@ -39,7 +39,7 @@ func TestStallMatchesOnlyTheCodesThatItHad(t *testing.T) {
 	for code, want := range map[string]scenarios.Verdict{
 		"follower-rejects": scenarios.Pass, "not-following": scenarios.Pass, "follower-behind": scenarios.Violation,
 	} {
-		text := "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic], violates: progress/" + code + "}"
+		text := "duration: 100ms\norigin: fuzz\nexpect: {violates: progress/" + code + "}"
 		r := scenariotest.Play(t, text, besideSilence(rejects(0)))
 		require.Equal(t, want, r.Verdict, r.Line())
 	}

@@ -47,7 +47,7 @@ func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenari
 func runEditedExchanges(
 	t *testing.T, next func(now time.Duration) []exchange, edit func(time.Duration, *wire.Message),
 ) scenarios.Result {
-	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic]}"
+	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: fuzz"
 	return scenariotest.Play(t, text, exchanging(next, edit))
 }
 
@@ -84,10 +84,11 @@ func exchanging(next func(now time.Duration) []exchange, edit func(time.Duration
 		w.At(w.Now()+time.Millisecond, func() { tick(w) })
 	}
 	declared := &capability.Set{Have: capability.Wire, Library: library.Recognize(nil, record.Hashicorp)}
-	return scenarios.Options{
+	o := scenarios.Options{
 		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: declared},
 		Start:   func(w *sim.World) { w.At(time.Millisecond, func() { tick(w) }) },
 	}
+	return scenariotest.Only(o, "monotonic") // the exchanges are no valid Raft
 }
 
 // digesting is a server with a fixed digest.

@@ -41,11 +41,12 @@ func runCommits(t *testing.T, commit func(now time.Duration) int64) scenarios.Re
 		}
 		w.At(w.Now()+10*time.Millisecond, func() { tick(w, index+1) })
 	}
-	const text = "duration: 500ms\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic]}"
-	return scenariotest.Play(t, text, scenarios.Options{
+	const text = "duration: 500ms\ncluster: {nodes: 2}\norigin: fuzz"
+	o := scenarios.Options{
 		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: &capability.Set{Have: capability.Wire}},
 		Start:   func(w *sim.World) { w.At(time.Millisecond, func() { tick(w, 1) }) },
-	})
+	}
+	return scenariotest.Play(t, text, scenariotest.Only(o, "monotonic"))
 }
 
 func TestGrowingLogsDoNotExtendTheWaitForACommit(t *testing.T) {

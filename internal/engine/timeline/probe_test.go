@@ -29,7 +29,6 @@ duration: 3s
 clients: {rate: 0/s, probe_stale: true}
 timeline: [%s]
 expect:
-  - always: election-safety
   - history: linearizable
 `
 
@@ -41,7 +40,7 @@ func TestProbesFindStaleReads(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := scenariotest.Parse(t, fmt.Sprintf(probed, fault))
 			for seed := range uint64(10) {
-				scenariotest.RequireViolation(t, f.Run(seed, idleLeaderReads), "linearizability", "read")
+				scenariotest.RequireViolation(t, f.Run(seed, scenariotest.Only(idleLeaderReads)), "linearizability", "read")
 				correct := f.Run(seed, scenarios.Options{})
 				require.Equal(t, scenarios.Pass, correct.Verdict, correct.Line())
 			}

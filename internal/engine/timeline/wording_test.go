@@ -128,7 +128,6 @@ func TestLinkFaultWithoutMessagesIsNotExercised(t *testing.T) {
 
 func TestMistimedJoinsAreNotExercised(t *testing.T) {
 	for entries, advice := range map[string]string{
-		"{at: 1s, wipe: n3}, {at: 1s, join: n3}":    "let it join a moment later",
 		"{at: 1s, join: {nodes: n4, start: false}}": "was not promoted",
 		"{at: 0s, crash: n4}, {at: 1s, join: n4}":   "write join: {nodes: n4, start: false}",
 	} {
@@ -136,6 +135,13 @@ func TestMistimedJoinsAreNotExercised(t *testing.T) {
 		require.Len(t, r.NotExercised, 1)
 		require.Contains(t, r.NotExercised[0], advice)
 	}
+}
+
+func TestJoinAtTheMomentOfTheWipeCommits(t *testing.T) {
+	const text = "duration: 2s\ntimeline: [{at: 1s, wipe: n3}, {at: 1s, join: n3}]\nexpect: {members: [n1, n2, n3]}"
+	r := scenariotest.Play(t, text, scenarios.Options{})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Empty(t, r.NotExercised)
 }
 
 func TestAwaitedNodeAsExpectedLeader(t *testing.T) {

@@ -46,7 +46,7 @@ timeline:
   - {at: 800ms, clock: {drift: -50%}, on: leader}
   - {during: 1s..2s, partition: [[leader], rest]}
 expect:
-  - always: election-safety
+  - always: safety
 `
 )
 
@@ -154,7 +154,11 @@ func TestOutcomesAndNotes(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			outcome, notes := outcomeOf(t, c.text, 20, scenarios.Options{})
+			var o scenarios.Options
+			if strings.HasPrefix(c.text, staleReads) {
+				o.Without = "refinement" // it would report the lease before a client sees the stale read
+			}
+			outcome, notes := outcomeOf(t, c.text, 20, o)
 			require.Equal(t, c.want, outcome, notes)
 			require.Contains(t, notes, c.note)
 			require.Equal(t, c.note == "", notes == "", notes)

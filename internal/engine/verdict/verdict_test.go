@@ -118,7 +118,7 @@ expect: {by: 2s, leader: elected}
 func TestHistory(t *testing.T) {
 	const text = `
 duration: 2s
-expect: [{always: [election-safety]}, {history: linearizable}]
+expect: {history: linearizable}
 ` + scenariotest.Clients
 	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op != kv.Get || q.Seq%8 != 0 {
@@ -127,7 +127,7 @@ expect: [{always: [election-safety]}, {history: linearizable}]
 		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "nobody wrote this"}})
 		return true
 	}})
-	r := scenariotest.Play(t, text, lying)
+	r := scenariotest.Play(t, text, scenariotest.Only(lying))
 	scenariotest.RequireViolation(t, r, "linearizability", `key "k`)
 	require.Zero(t, r.Event)
 	require.Equal(t, checker.VerdictNotLinearizable, r.Linearizability.Verdict)
@@ -137,7 +137,7 @@ expect: [{always: [election-safety]}, {history: linearizable}]
 	const crowd = `
 duration: 2s
 clients: {count: 8, rate: 500/s, keys: 1, timeout: 200ms, mix: {get: 30%, append: 60%, delete: 10%}}
-expect: [{always: [election-safety]}, {history: linearizable}]
+expect: {history: linearizable}
 `
 	forgetful := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op != kv.Get || q.Seq%8 != 0 {
@@ -147,7 +147,7 @@ expect: [{always: [election-safety]}, {history: linearizable}]
 		return true
 	}})
 	forgetful.HistoryBudget = 1
-	r = scenariotest.Play(t, crowd, forgetful)
+	r = scenariotest.Play(t, crowd, scenariotest.Only(forgetful))
 	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Equal(t, "linearizability", r.Property)
 }
@@ -222,7 +222,7 @@ var strangers = scenarios.Options{Boot: func(raftdef.NodeID, nodeenv.Env, nodeen
 	return stranger{}, nil
 }}
 
-// Another Raft that shows itself is watched like ours, and invariants that are not asked for are not judged.
+// Another Raft that reports its state gets every invariant, whichever the file names.
 func TestStranger(t *testing.T) {
 	r := scenariotest.Play(t, "duration: 1s", strangers)
 	scenariotest.RequireViolation(t, r, "election-safety", "")
@@ -231,7 +231,10 @@ func TestStranger(t *testing.T) {
 	require.Zero(t, r.At)
 
 	r = scenariotest.Play(t, "duration: 1s\nexpect: {always: [monotonic]}", strangers)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	scenariotest.RequireViolation(t, r, "election-safety", "")
+
+	r = scenariotest.Play(t, "duration: 1s\nexpect: {always: [monotonic], violates: counts, elections: 9}", strangers)
+	require.Equal(t, scenarios.Pass, r.Verdict, "violates turns earlier checks off: %s", r.Line())
 }
 
 // liar gives votes and takes entries that it never keeps.

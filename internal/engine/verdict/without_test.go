@@ -47,7 +47,8 @@ func TestWithout(t *testing.T) {
 		}
 		return q.Op == kv.Get
 	}})
-	const history = "duration: 1s\nexpect: [{always: [monotonic]}, {history: linearizable}]" + scenariotest.Clients
+	const history = "duration: 1s\nexpect: {history: linearizable}" + scenariotest.Clients
+	made = scenariotest.Only(made)
 	scenariotest.RequireViolation(t, scenariotest.Play(t, history, made), "linearizability", "")
 	pass("linearizability", scenariotest.Play(t, history, without("linearizability", made)))
 

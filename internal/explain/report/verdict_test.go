@@ -20,7 +20,7 @@ func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 	const history = "duration: 1s" + scenariotest.Clients + "expect: [{always: safety}, {history: linearizable}]"
 	// Wrong reads among many concurrent appends exhaust the smallest budget.
 	const crowd = "duration: 1s\nclients: {count: 8, rate: 500/s, keys: 1, mix: {get: 30%, append: 60%, delete: 10%}}\n" +
-		"expect: [{always: [election-safety]}, {history: linearizable}]"
+		"expect: {history: linearizable}"
 	undecided := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		wrong := q.Op == kv.Get && q.Seq%8 == 0
 		if wrong {
@@ -38,7 +38,7 @@ func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 		{standstill, scenarios.Options{}, scenarios.Violation, "t=2.500s", `id="passed"`},
 		{standstill + "  - violates: counts", scenarios.Options{}, scenarios.Pass, "expected violation", `id="passed"`},
 		{history, scenarios.Options{StopAtEvent: 50}, scenarios.Stopped, "stopped before its end", `id="passed"`},
-		{crowd, undecided, scenarios.Inconclusive, "reached no verdict", `id="passed"`},
+		{crowd, scenariotest.Only(undecided), scenarios.Inconclusive, "reached no verdict", `id="passed"`},
 		{history, scenarios.Options{Without: "refinement"}, scenarios.Pass, "<li>history: linearizable", "refinement"},
 	} {
 		f := scenariotest.Parse(t, c.text)

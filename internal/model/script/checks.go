@@ -33,7 +33,7 @@ const (
 // checks is in the order in which messages list the keys.
 var checks = slices.Concat([]Check{{
 	Key: "always", Example: "safety", Live: true,
-	about: "Invariants to check after every event. safety selects all of them.",
+	about: "Invariants for which the subject must have evidence. safety names all that it can show.",
 	read:  (*reader).always, write: writes((*writer).always), schema: alwaysSchema,
 }, {
 	Key: "history", Example: "linearizable", Live: true,

@@ -13,12 +13,15 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/selftest/scenariotest"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // Each file in testdata/replays has a scenario and the default output of its replay. The subject is this package's core
 // with at most one bug, so that an edit of the built-in Raft changes no file. The command is
 //
-//	replay [bug=NAME] [seed=N]
+//	replay [bug=NAME] [seed=N] [only=INVARIANT]
 //
 // and the scenario follows it; its line numbers count from there. After changing an explanation, run
 //
@@ -37,15 +40,21 @@ func TestStoredReplays(t *testing.T) {
 			name, seed := "", "1"
 			d.MaybeScanArgs(t, "bug", &name)
 			d.MaybeScanArgs(t, "seed", &seed)
+			var only string
+			d.MaybeScanArgs(t, "only", &only)
 			b, known := bugs[name]
 			require.True(t, known || name == "", "unknown bug %q", name)
+			under := b.subject()
+			if only != "" {
+				under.Unjudged = scenariotest.Only(scenarios.Options{}, only).Unwatched
+			}
 			file := filepath.Base(path) + ".yaml"
 			require.NoError(t, os.WriteFile(file, []byte(d.Input+"\n"), 0o600))
 			args := []string{"replay", file, "--seed", seed}
 			if flags := strings.Fields(os.Getenv("REPLAY_FLAGS")); len(flags) > 0 {
-				t.Log(execute(t, b, append(args, flags...)))
+				t.Log(execute(t, under, append(args, flags...)))
 			}
-			return execute(t, b, args)
+			return execute(t, under, args)
 		})
 	})
 }
@@ -54,9 +63,9 @@ func TestStoredReplays(t *testing.T) {
 var sourcePosition = regexp.MustCompile(`(?m)\b  .*/(\w+\.go):\d+$`)
 
 // execute returns the output and the exit code of a command line.
-func execute(t *testing.T, b bug, args []string) string {
+func execute(t *testing.T, under *subject.Subject, args []string) string {
 	var out, stderr strings.Builder
-	program := console.Program{Name: "raftsim", Typed: "raftsim", Recorded: "raftsim", Subject: b.subject()}
+	program := console.Program{Name: "raftsim", Typed: "raftsim", Recorded: "raftsim", Subject: under}
 	streams := console.Streams{Program: program, In: strings.NewReader(""), Out: &out, Err: &stderr, Still: true}
 	code := commands.Execute(t.Context(), args, streams)
 	return fmt.Sprintf("%s%sexit code %d\n", sourcePosition.ReplaceAllString(out.String(), "  $1"), &stderr, code)

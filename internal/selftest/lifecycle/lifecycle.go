@@ -39,6 +39,8 @@ type Bug struct {
 	// Find holds the arguments with which raftsim run finds the bug. If Check is set, that check must fail.
 	Find  []string
 	Check string
+	// Expected is set if Find starts with a file that expects the violation, because earlier checks must be off.
+	Expected bool
 	// Scripted allows a scenario that forces every election, so that the edit leaves its run as it is.
 	Scripted bool
 	// ShrinkRuns bounds shrinking.
@@ -53,6 +55,7 @@ const pass, violation = 0, 1
 // run holds some fields of the JSON of a run.
 type run struct {
 	Verdict, Property, Code, Replay, Fingerprint string
+	Seed                                         uint64
 	Fields                                       struct{ Outside string }
 }
 
@@ -66,6 +69,10 @@ type session struct {
 // Follow fails the test unless every command gives the right answer.
 func Follow(t *testing.T, b Bug) {
 	s := &session{Bug: b, t: t, dir: t.TempDir(), env: b.Install(Buggy)}
+	if b.Expected {
+		s.followExpected()
+		return
+	}
 	runs := s.runs(violation, append([]string{"run"}, b.Find...)...)
 	i := slices.IndexFunc(runs, func(r run) bool {
 		// A violation that the scenario expects has no replay command.
@@ -103,13 +110,45 @@ func Follow(t *testing.T, b Bug) {
 	}
 }
 
+// followExpected is [Follow] for a bug that passes its file. The kept test has every check, so any may fail it.
+func (s *session) followExpected() {
+	out, _ := s.command(append([]string{"run", "--json"}, s.Find...)...).Output() // seeds without the violation fail
+	var found run
+	for line := range bytes.Lines(out) {
+		require.NoError(s.t, json.Unmarshal(line, &found))
+		if found.Property == s.Check {
+			break
+		}
+	}
+	require.Equal(s.t, s.Check, found.Property, "%s", out)
+	seed := strconv.FormatUint(found.Seed, 10)
+	s.exits(pass, "shrink", s.Find[0], "--seed", seed, "-o", "minimal.yaml", "--runs", strconv.Itoa(s.ShrinkRuns))
+
+	s.env = s.Install(Edited)
+	require.Equal(s.t, s.Check, s.runs(pass, "replay", "minimal.yaml")[0].Property)
+	s.exits(violation, "retest", "minimal.yaml")
+
+	s.env = s.Install(Fixed)
+	s.exits(pass, "retest", "minimal.yaml", "--keep", "minimal")
+	s.exits(pass, "run", "minimal")
+
+	s.env = s.Install(Edited)
+	s.exits(violation, "run", "minimal", "--first")
+}
+
+func (s *session) command(args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(s.t.Context(), s.Program, slices.Concat(args, s.Flags)...)
+	cmd.Dir = s.dir
+	cmd.Env = slices.Concat(os.Environ(), s.env, []string{recall.Variable + "=" + filepath.Join(s.dir, "cache")})
+	return cmd
+}
+
 // exits runs a command, requires an exit code, and returns the standard output.
 func (s *session) exits(code int, args ...string) []byte {
 	s.t.Helper()
-	cmd := exec.CommandContext(s.t.Context(), s.Program, slices.Concat(args, s.Flags)...)
+	cmd := s.command(args...)
 	var stderr bytes.Buffer
-	cmd.Dir, cmd.Stderr = s.dir, &stderr
-	cmd.Env = slices.Concat(os.Environ(), s.env, []string{recall.Variable + "=" + filepath.Join(s.dir, "cache")})
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	require.NotNil(s.t, cmd.ProcessState, err)
 	s.t.Logf("%v: %v of CPU time", args, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())

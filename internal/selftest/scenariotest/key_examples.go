@@ -220,7 +220,7 @@ func addActions(examples map[string]string) {
 func addExpectations(examples map[string]string) {
 	const never = `"< 1us"`
 	for _, e := range [][2]string{
-		{"always", "always: <<safety|election-safety>>"},
+		{"always", "always: <<safety|election-safety>>, violates: counts, elections: 99"},
 		{"by", "by: <<end|1ms>>, leader: elected"},
 		{"during", "during: <<0s..1ms|0s..5s>>, leader: none"},
 		{"leader", "<<always: safety|by: 1ms, leader: elected>>"},

@@ -2,11 +2,13 @@
 package scenariotest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 )
 
@@ -66,4 +68,12 @@ func FailureIDs(r scenarios.Result) (ids []string) {
 		ids = append(ids, one.ID)
 	}
 	return ids
+}
+
+// Only returns options that watch no invariants but the named ones, so that a run reaches a later failure.
+func Only(o scenarios.Options, invariants ...string) scenarios.Options {
+	o.Unwatched = slices.DeleteFunc(checker.Properties(), func(name string) bool {
+		return slices.Contains(invariants, name)
+	})
+	return o
 }

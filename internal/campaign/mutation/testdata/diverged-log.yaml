@@ -9,5 +9,3 @@ timeline:
   - {at: 600ms, burst: 6}
   - {at: 700ms, timeout: n2}
   - {at: 790ms, timeout: n3}
-expect:
-  - always: [log-matching]

@@ -7,5 +7,4 @@ timeline:
   - {at: 200ms, crash: n1}
   - {at: 1s, join: n4}
 expect:
-  - always: [election-safety]
   - {by: 2900ms, members: [n1, n2, n3, n4]}
