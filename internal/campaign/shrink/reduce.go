@@ -171,7 +171,7 @@ func endingAt(sc *script.Scenario, end time.Duration) *script.Scenario {
 		case script.LeaderElected, script.Members:
 			p.By.At = min(p.By.At, end)
 		case script.Counts:
-			if p.To > end {
+			if p.To > end && !limitsFromAbove(e.Want) {
 				continue
 			}
 		}

@@ -101,6 +101,10 @@ func (n *node) submit(r *http.Request, c command) result {
 
 // propose sends at most one result to done.
 func (n *node) propose(c command, done chan result) {
+	if c.Op == "get" && anyNodeReads.on {
+		done <- n.resultOf(c)
+		return
+	}
 	if n.role != leader {
 		done <- notLeader
 		return

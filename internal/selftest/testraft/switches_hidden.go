@@ -11,5 +11,8 @@ var (
 // readsEnd leaves elections and writes intact, so only the progress check sees it.
 var readsEnd = options.add("reads-end", "a bug: only the leaders of the first terms serve reads")
 
+// anyNodeReads makes the start-up check guess that reads may be stale.
+var anyNodeReads = options.add("any-node-reads", "a bug: every node reads its own state")
+
 // lastReadTerm lets the start-up check pass.
 const lastReadTerm = 3

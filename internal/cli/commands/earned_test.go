@@ -1,0 +1,113 @@
+package commands
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+	"raftsim/scenarios/subject"
+)
+
+func TestStepThatNoRunCarriesOutIsInconclusive(t *testing.T) {
+	const head = "duration: 3s\nseeds: 1..3\ncluster: {nodes: 3}\nclients: {count: 1}\n"
+	const unstarted = "timeline: [{at: 1s, join: {nodes: n4, start: false}}]\n"
+	for name, c := range map[string]struct{ text, verb, remedy, repaired string }{
+		"nothing to restart": {
+			"timeline: [{at: 1s, restart: leader}]", "restart", "use crash with for",
+			"timeline: [{at: 1s, for: 100ms, crash: leader}]",
+		},
+		"event never comes": {
+			"timeline: [{at: 1s, await: {name: a, event: snapshot-received}}, {after: a, crash: node(a)}]",
+			"crash", "or remove the step", "",
+		},
+		"subject cannot": {
+			"timeline: [{during: 1s..2s, stop: n1}]", "stop", "use crash with for",
+			"timeline: [{at: 1s, for: 1s, crash: n1}]",
+		},
+		"join stays open": {
+			unstarted, "join", "expect the members that it leaves", unstarted + "expect: {members: [n1, n2, n3], learners: [n4]}",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inFolder(t, map[string]string{"x.yaml": head + c.text, "repaired.yaml": head + c.repaired})
+			for _, command := range []string{"run x.yaml", "replay x.yaml --seed 1", "run x.yaml --strict=false"} {
+				out := oneLine(exits(t, console.ExitInconclusive, command))
+				require.Contains(t, out, "INCONCLUSIVE: no failure, but the "+c.verb+" in line 5 was not carried out")
+				require.Contains(t, out, c.remedy)
+			}
+			exits(t, console.ExitPass, "run repaired.yaml")
+		})
+	}
+}
+
+func TestStepNeedsNoEffectAndNotEverySeed(t *testing.T) {
+	for _, timeline := range []string{
+		"{during: 1s..2s, cut: {messages: InstallSnapshot}}",
+		"{at: 1s, await: {name: a, event: snapshot-received, within: 100ms}}",
+		"{repeat: 5, every: 1s, timeline: [{at: 1s, for: 100ms, crash: follower}]}",
+		"{at: 1s, join: {nodes: n4, start: false}}, {at: 1500ms, remove: n4}",
+		"{during: 1s..2s, crash: follower}, {at: 1500ms, restart: n1}",
+	} {
+		inFolder(t, map[string]string{"x.yaml": "duration: 6s\nseeds: 1..30\ntimeline: [" + timeline + "]"})
+		exits(t, console.ExitPass, "run x.yaml")
+	}
+}
+
+var whiteSpace = regexp.MustCompile(`\s+`)
+
+func oneLine(text string) string { return whiteSpace.ReplaceAllString(text, " ") }
+
+func TestPrintedExpectationDeclaresAnOutage(t *testing.T) {
+	const head = "duration: 6s\nseeds: 1..3\nclients: {count: 2}\n"
+	advice := regexp.MustCompile(`if that is intended, expect (\{[^}]*\})`)
+	for _, fault := range []string{
+		"timeline: [{at: 1s, crash: leader}, {at: 2s, crash: leader}]",
+		"timeline: [{at: 1s, cut: {from: clients, to: all}}]",
+		"timeline: [{at: 1s, apply: 1h}]",
+		"network: {loss: 100%}",
+	} {
+		inFolder(t, map[string]string{"x.yaml": head + fault})
+		out := oneLine(exits(t, console.ExitInconclusive, "run x.yaml"))
+		require.Contains(t, out, "--strict=false")
+		exits(t, console.ExitPass, "run x.yaml --strict=false")
+
+		printed := advice.FindStringSubmatch(out)
+		require.NotNil(t, printed, out)
+		saveAs(t, "declared.yaml", head+fault+"\nexpect: "+printed[1])
+		require.Contains(t, exits(t, console.ExitPass, "run declared.yaml"), "\nPASS")
+	}
+}
+
+func TestDeclaredGapIsAPass(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "duration: 1s\nclients: {count: 1}\nexpect: {history: unchecked}"})
+	quick := []string{"run", "--effort", "quick"}
+	for name, c := range map[string]struct {
+		declare func(*subject.Subject)
+		args    []string
+		gap     string
+	}{
+		"--skip-faults": {args: append(quick, "--skip-faults", "crash"), gap: "crash recovery"},
+		"--faults":      {args: append(quick, "--faults", "partition"), gap: "crash recovery"},
+		"Excludes": {
+			declare: func(s *subject.Subject) { s.Excludes = []subject.Fault{subject.FaultCrash} },
+			args:    quick, gap: "crash recovery",
+		},
+		"Unjudged": {
+			declare: func(s *subject.Subject) { s.Unjudged = []string{"durable-promises"} },
+			args:    append(quick, "--details"), gap: "durable-promises",
+		},
+		"history": {args: []string{"run", "x.yaml", "--seed", "1"}, gap: "history"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			under := correctSubject()
+			if c.declare != nil {
+				c.declare(under)
+			}
+			got := mysim(t, under, c.args...)
+			require.Equal(t, console.ExitPass, got.code, got.out+got.err)
+			require.Regexp(t, `(?s)not (tested|checked).*`+c.gap+`.*\nPASS `, got.out)
+		})
+	}
+}
