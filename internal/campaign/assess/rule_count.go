@@ -13,7 +13,7 @@ type RuleCount struct {
 	// Tested includes Partly, the rules of which only some situations arose.
 	Tested uint64 `json:"tested"`
 	Partly uint64 `json:"partly"`
-	// leftOut counts the applicable rules that the user has left out, by a declaration or by a low effort.
+	// leftOut counts the applicable rules whose gap the user has declared.
 	leftOut uint64
 }
 
@@ -32,7 +32,7 @@ func (r *Runner) CountRules() (n RuleCount) {
 		n.Applicable++
 		if tested {
 			n.Tested++
-		} else if row.ruleIsLeftOut() || row.Account.Runs == 0 {
+		} else if row.ruleIsLeftOut() {
 			n.leftOut++
 		}
 		if tested && line.Incomplete() && !line.warned {

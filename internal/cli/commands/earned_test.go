@@ -89,7 +89,7 @@ func TestDeclaredGapIsAPass(t *testing.T) {
 		gap     string
 	}{
 		"--skip-faults": {args: append(quick, "--skip-faults", "crash"), gap: "crash recovery"},
-		"--faults":      {args: append(quick, "--faults", "partition"), gap: "crash recovery"},
+		"--faults":      {args: []string{"run", "--effort", "normal", "--faults", "partition"}, gap: "crash recovery"},
 		"Excludes": {
 			declare: func(s *subject.Subject) { s.Excludes = []subject.Fault{subject.FaultCrash} },
 			args:    quick, gap: "crash recovery",
