@@ -12,12 +12,12 @@ import (
 	"raftsim/scenarios"
 )
 
-// weighed hunts the canary in one world, then without the check that saw it, and shrinks what was caught.
-func weighed(t *testing.T, expect string) mutation.Score {
+// weighed searches for a mutant in one scenario, then again without the check that caught it, and shrinks the catch.
+func weighed(t *testing.T, mutant, expect string) mutation.Score {
 	t.Helper()
 	requireTier(t, tier.CI)
 	c := open(t)
-	m, err := c.Find(canary)
+	m, err := c.Find(mutant)
 	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), "five.yaml")
 	text := []byte("name: five\nduration: 2s\ncluster: {nodes: 5, election_timeout: 20ms..30ms, heartbeat: 10ms}\nnetwork: {latency: 1ms..10ms}\nexpect:\n" + expect)
@@ -34,7 +34,7 @@ func weighed(t *testing.T, expect string) mutation.Score {
 
 // A mutant that was caught is hunted once more without the check that saw it, and its first catch becomes a minimal file.
 func TestACatchIsWeighedAndShrunk(t *testing.T) {
-	score := weighed(t, "  - always: safety\n")
+	score := weighed(t, canary, "  - always: safety\n")
 	both := []string{"election-safety", "refinement"}
 	require.Subset(t, both, []string{score.Without.Property, score.Without.Next})
 	require.NotEqual(t, score.Without.Property, score.Without.Next)
@@ -54,8 +54,8 @@ func TestACatchIsWeighedAndShrunk(t *testing.T) {
 
 // Where nothing else sees it, it would have been missed.
 func TestAMutantThatOneCheckAloneSees(t *testing.T) {
-	// Without the final crash, the check of progress would see the bug too.
-	score := weighed(t, "  - always: [refinement, client-once]\ntimeline: [{at: 1990ms, crash: all}]\n")
+	// Without clients, no log is short enough for the false claim to win an election that it should lose.
+	score := weighed(t, "candidate-claims-more", "  - always: safety\n")
 	require.Equal(t, "refinement", score.Without.Property)
 	require.Empty(t, score.Without.Next)
 	require.EqualValues(t, 20, score.Without.Seeds, "more than a hunt needs")

@@ -53,9 +53,9 @@ func (c *Checkout) Alone(f scenarios.File, property string) (scenarios.File, err
 }
 
 func alone(f scenarios.File, property string) ([]byte, error) {
-	unrelated := "client-once"
+	unrelated := "incarnations"
 	if property == unrelated {
-		unrelated = "election-safety"
+		unrelated = "client-once"
 	}
 	if known := checker.Properties(); property != script.Linearizability && !slices.Contains(known, property) {
 		return nil, fmt.Errorf("%s cannot be checked alone: want one of %s", property, strings.Join(known, ", "))

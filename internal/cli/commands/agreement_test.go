@@ -200,7 +200,7 @@ func requireRetestAgrees(t *testing.T, path string, run said) {
 
 // requireFuzzAgrees compares the notes that hold at any timing. fuzz drops the deadlines, so no variation fails.
 func requireFuzzAgrees(t *testing.T, path string, run said) {
-	got := raftsim(t, "fuzz", path, "--count", "2", "--junit", "f.xml", "--details")
+	got := raftsim(t, "fuzz", path, "--count", "2", "--junit", "f.xml", "--details", "--strict=false")
 	unshown := got.code == console.ExitInconclusive && strings.Contains(got.out, "no run has tested linearizability")
 	require.True(t, got.code == console.ExitPass || unshown, got.out+got.err)
 	notes := notesIn(got.out + got.err)

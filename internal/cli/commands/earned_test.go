@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -110,4 +111,13 @@ func TestDeclaredGapIsAPass(t *testing.T) {
 			require.Regexp(t, `(?s)not (tested|checked).*`+c.gap+`.*\nPASS `, got.out)
 		})
 	}
+}
+
+func TestKeptTestNeedsNeitherItsStepsNorAWorkingCluster(t *testing.T) {
+	const text = "duration: 2s\nseeds: 1\n" +
+		"timeline: [{at: 10ms, crash: all}, {at: 20ms, await: {name: a, event: elected}}, {after: a, crash: node(a)}]\n"
+	about := script.AboutKeptTest("election-safety/two-leaders", "minimal.yaml")
+	inFolder(t, map[string]string{"own.yaml": text, "kept.yaml": text + "about: " + about})
+	exits(t, console.ExitInconclusive, "run own.yaml")
+	exits(t, console.ExitPass, "run kept.yaml")
 }
