@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// origin is how a cluster of three came to be. Unless it was founded by three nodes, the others have --join, and only n1
-// in --peers.
+// origin is how a cluster of three came to be. Unless it was founded by three nodes, the others have --join, and only
+// n1 in --peers.
 type origin string
 
 const (

@@ -148,7 +148,8 @@ clients present certificates: see raftd certs. Neither applies to --metrics, whi
 		"how long a busy leader holds new entries to send them together; 0 turns batching off")
 	fl.DurationVar(&c.Lease, "lease", 0, "leader lease for local reads, safe only with bounded clock drift; 0 disables it")
 	numberVar(fl, &c.ClockDriftPPM, "clock-drift", 500, "maximum clock drift that leases allow for, in parts per million")
-	numberVar(fl, &c.SnapshotEvery, "snapshot-every", 100_000, "entries between snapshots, or fewer if large; 0 disables them")
+	numberVar(fl, &c.SnapshotEvery, "snapshot-every", 100_000,
+		"entries between snapshots, or fewer if large; 0 disables them")
 	numberVar(fl, &c.SnapshotKeep, "snapshot-keep", 10_000, "entries to retain before a snapshot, for slow followers")
 	fl.DurationVar(&c.SessionTTL, "session-ttl", time.Hour, "idle time after which a client session expires; 0 for never")
 	numberVar(fl, &c.MaxSessions, "max-sessions", 100_000,

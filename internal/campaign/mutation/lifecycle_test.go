@@ -46,7 +46,7 @@ func TestLifeCycleOfEveryCheck(t *testing.T) {
 		mutant, scenario string
 		alone            bool
 	}{
-		"election-safety":       {"duplicate-votes-counted", "", true},
+		"election-safety":       {"quorum-third", "", true},
 		"leader-append-only":    {"leader-drops-uncommitted", "", true},
 		"log-matching":          {"prev-term-unchecked", "testdata/diverged-log.yaml", true},
 		"leader-completeness":   {"vote-without-log-check", "", true},

@@ -189,7 +189,8 @@ func requireRetestAgrees(t *testing.T, path string, run said) {
 	got := raftsim(t, "retest", path, "--failed", "9/9", "--json")
 	var record retestRecord
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record), got.err)
-	lacksOnlySteps := strings.Contains(run.out, "no run has carried out") && !strings.Contains(run.out, "no run has tested")
+	lacksOnlySteps := strings.Contains(run.out, "no run has carried out") &&
+		!strings.Contains(run.out, "no run has tested")
 	if (got.code == console.ExitPass && !lacksOnlySteps) || run.code == console.ExitViolation {
 		require.Equal(t, run.code, got.code, got.out)
 	}

@@ -28,7 +28,8 @@ func TestStepThatNoRunCarriesOutIsInconclusive(t *testing.T) {
 			"timeline: [{at: 1s, for: 1s, crash: n1}]",
 		},
 		"join stays open": {
-			unstarted, "join", "expect the members that it leaves", unstarted + "expect: {members: [n1, n2, n3], learners: [n4]}",
+			unstarted, "join", "expect the members that it leaves",
+			unstarted + "expect: {members: [n1, n2, n3], learners: [n4]}",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -88,7 +88,8 @@ func TestLostFailureIsNoPass(t *testing.T) {
 		require.NotNil(t, check, out)
 		require.Contains(t, remembering(t, mine(""), 0, check[1]+" --failed 9/9"), "gone: no-panic/panic")
 	}
-	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay --details "+place), "  not reproduced\n")
+	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay --details "+place),
+		"  not reproduced\n")
 	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay --json "+place), `"reproduced":false`)
 	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "shrink "+place), "raftsim retest")
 }

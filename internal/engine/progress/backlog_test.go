@@ -84,7 +84,8 @@ expect: {liveness: core}`
 	loses := func(b *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool {
 		return q.Op == kv.Put && b.Env.Now() < 21*time.Second
 	}
-	scenariotest.RequireAllPass(t, scenariotest.Healed(t, 10, text, scenariotest.Breaking(scenariotest.Broken{OnRequest: loses})))
+	scenariotest.RequireAllPass(t, scenariotest.Healed(t, 10, text,
+		scenariotest.Breaking(scenariotest.Broken{OnRequest: loses})))
 
 	redirects := func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op != kv.Put || q.Key == "probe" {

@@ -54,7 +54,8 @@ func TestFormerCodeSelectsItsOwnOccurrence(t *testing.T) {
 		}
 	}}
 	r := scenariotest.Play(t, "duration: 1s", o)
-	require.Equal(t, []string{"monotonic/vote-for-earlier-term#2", "monotonic/vote-for-earlier-term"}, scenariotest.FailureIDs(r))
+	require.Equal(t, []string{"monotonic/vote-for-earlier-term#2", "monotonic/vote-for-earlier-term"},
+		scenariotest.FailureIDs(r))
 	for _, entry := range []string{"code: two-votes", "message: n1 voted for n3 and for n2 in term 3"} {
 		known, err := triage.ParseKnown("known.yaml", []byte("- {check: durable-promises, "+entry+"}"))
 		require.NoError(t, err)

@@ -127,7 +127,8 @@ func TestKnownSnapshotLoopIsNotAwaitedAgain(t *testing.T) {
 	require.Equal(t, "follower-stuck-at-snapshot", r.Code, r.Line())
 	require.Less(t, r.Virtual-r.At, time.Second)
 	require.Contains(t, r.Exemptions, "replica-not-compared")
-	require.Contains(t, scenariotest.FailureIDs(run("wrong")), "replicas-identical/different-digest", "the others are still compared")
+	require.Contains(t, scenariotest.FailureIDs(run("wrong")), "replicas-identical/different-digest",
+		"the others are still compared")
 
 	alter = func(now time.Duration, m *wire.Message) {
 		if now == 5*time.Millisecond {

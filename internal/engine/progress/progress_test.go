@@ -155,7 +155,8 @@ func TestUnsupportedActionDoesNotExcuseAStall(t *testing.T) {
 // Without logs, only a client can show that the cluster works, so a lasting fault is healed instead of exempted.
 func TestHiddenClusterIsHealedToConfirmAnOutage(t *testing.T) {
 	const text = "duration: 3s\ntimeline: [{at: 1s, crash: all}]" + scenariotest.Writers
-	r := scenariotest.Play(t, text, scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: scenariotest.ClosedBoot}})
+	r := scenariotest.Play(t, text,
+		scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: scenariotest.ClosedBoot}})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "all-healed")
 

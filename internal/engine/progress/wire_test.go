@@ -26,7 +26,8 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 	toN2 := func(m *raftdef.Message) bool { return m.To == 2 && m.Kind == raftdef.MsgAppendEntries }
 	for _, expect := range []string{"", "expect: {liveness: core}"} {
 		for seed := range uint64(20) {
-			r := scenariotest.Parse(t, churn+expect).Run(seed, scenariotest.OnTheWire(func(*raftdef.Message) bool { return false }))
+			r := scenariotest.Parse(t, churn+expect).Run(seed,
+				scenariotest.OnTheWire(func(*raftdef.Message) bool { return false }))
 			require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 			require.NotContains(t, r.Exemptions, "logs-hidden")
 		}

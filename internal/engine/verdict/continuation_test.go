@@ -138,7 +138,8 @@ func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 		fields := failure.Fields{CodesWas: []string{"assertion/former"}}
 		w.At(0, func() { w.Report(&failure.Kind{Check: script.Assertion, Code: "current"}, fields) })
 	}
-	require.Contains(t, scenariotest.FailureIDs(scenariotest.Play(t, text, o)), "unchecked/cannot-check", "a former code is known too")
+	require.Contains(t, scenariotest.FailureIDs(scenariotest.Play(t, text, o)), "unchecked/cannot-check",
+		"a former code is known too")
 }
 
 func TestHiddenAbortStillChecksTheHistorySoFar(t *testing.T) {

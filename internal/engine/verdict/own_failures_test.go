@@ -17,7 +17,9 @@ import (
 // withTap returns the options for tapped nodes that ignore a message if a function with access to the tap says so.
 func withTap(ignore func(*wire.Tap, *raftdef.Message) bool) scenarios.Options {
 	var world *sim.World
-	o := scenariotest.OnTheWire(func(m *raftdef.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
+	o := scenariotest.OnTheWire(func(m *raftdef.Message) bool {
+		return ignore(world.Process(m.To).(wire.Source).WireTap(), m)
+	})
 	o.Start = func(w *sim.World) { world = w }
 	return o
 }
