@@ -51,7 +51,7 @@ func TestGuessedStaleReadsAreInconclusiveUntilDeclared(t *testing.T) {
 		return got.out
 	}
 	for _, command := range []string{"run cut.yaml", "replay cut.yaml --seed 1", "fuzz --count 2"} {
-		require.Contains(t, run("", command, console.ExitInconclusive), "set client: {reads: linearizable}")
+		require.Contains(t, run("", command, console.ExitInconclusive), "client: {reads: leader}")
 	}
 	run("client: {reads: stale}", "run cut.yaml", console.ExitPass)
 	require.Contains(t, run("client: {reads: leader}", "run cut.yaml", console.ExitViolation), "linearizability/")

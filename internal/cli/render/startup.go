@@ -24,7 +24,8 @@ func StartupFailure(ctx context.Context, s console.Streams, known *triage.Known)
 
 // Overrule returns an error if the start-up check replaces a command's own verdict, which must then not be printed.
 func Overrule(ctx context.Context, s console.Streams, d obligation.Decision, known *triage.Known) error {
-	if s.StartupError != nil || d.Outcome != obligation.Pass {
+	runsPassed := d.Outcome == obligation.Pass || d.Incomplete != ""
+	if s.StartupError != nil || !runsPassed {
 		return s.StartupError
 	}
 	return StartupFailure(ctx, s, known)

@@ -115,10 +115,13 @@ func (w twin) verify(t *testing.T, p pair) {
 		require.Contains(t, named, p.name, "the bug passes in silence:\n%s", short)
 		s = w.exposedIn.within(s)
 	}
-	s.with(w.bug).requireFailure(t, w.fails)
+	// A child process must reach each subject, so no assertion about another one may precede it in its test.
+	t.Run("with", func(t *testing.T) { s.with(w.bug).requireFailure(t, w.fails) })
 	if s != p.correct {
-		failures, _ := s.results(t)
-		require.Empty(t, failures, "the setup also fails without the bug")
+		t.Run("without", func(t *testing.T) {
+			failures, _ := s.results(t)
+			require.Empty(t, failures, "the setup also fails without the bug")
+		})
 	}
 }
 
