@@ -14,6 +14,8 @@ cluster:
 network:
   latency: 5ms
 timeline:
+  - at: 0s          # split votes could delay the demotion beyond the wipe, which would cost the majority
+    timeout: n1
   - at: 0s
     join: {nodes: n2, as: learner}
   - at: 500ms
