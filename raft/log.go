@@ -189,6 +189,25 @@ func (l *log) compact(i Index) {
 		l.chunks = slices.Delete(l.chunks, 0, int(whole))
 		l.gone += whole << chunkBits
 	}
+	l.releaseCompacted()
+}
+
+// maxCompactedBytes is how much data the compacted entries of the first chunk may keep alive.
+const maxCompactedBytes = 1 << 20
+
+// releaseCompacted frees the data of large compacted entries. It copies the chunk, because messages may still share it.
+func (l *log) releaseCompacted() {
+	compacted := int(l.base - l.gone)
+	if compacted == 0 {
+		return
+	}
+	first, size := l.chunks[0], 0
+	for i := range compacted {
+		size += len(first[i].Data)
+	}
+	if size > maxCompactedBytes {
+		l.chunks[0] = append(make([]Entry, compacted, cap(first)), first[compacted:]...)
+	}
 }
 
 // reset puts a snapshot in the place of the log: it ends at i now, an entry of term t that is applied.

@@ -201,3 +201,20 @@ func TestChangesAreNotedFromTheLowestOn(t *testing.T) {
 	l.cut(2)
 	require.Equal(t, Index(2), l.unsaved, "what is cut has to be written anew")
 }
+
+func TestCompactionReleasesLargeEntries(t *testing.T) {
+	l, data := logOf(), make([]byte, maxCompactedBytes)
+	for range 10 {
+		l.push(&Entry{Term: 1, Data: data})
+	}
+	shared := l.chunks[0]
+	l.commit = 10
+	l.applied = 10
+	l.compact(6)
+	l.push(&Entry{Term: 1, Data: data})
+	require.Len(t, l.chunks[0], 11)
+	for i, e := range l.chunks[0] {
+		require.Equal(t, i < 6, e.Data == nil, "entry %d", i+1)
+	}
+	require.NotNil(t, shared[0].Data, "a message keeps its entries")
+}
