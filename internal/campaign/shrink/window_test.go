@@ -23,9 +23,10 @@ func soak(t *testing.T, entries, expect string) scenarios.File {
 	return parse(t, text)
 }
 
+// shrunk returns a minimal scenario. The budget covers only about a dozen runs of a long one.
 func shrunk(t *testing.T, f scenarios.File, seed uint64) *script.Scenario {
 	t.Helper()
-	m, err := shrink.Shrink(f, seed, shrink.Options{})
+	m, err := shrink.Shrink(f, seed, shrink.Options{Events: 3_000_000})
 	require.NoError(t, err)
 	minimal := parse(t, string(m.Format()))
 	for seed := range minimal.Scenario.Seeds.All() {
@@ -55,13 +56,13 @@ func TestLongRunIsCutDownToItsCause(t *testing.T) {
 
 func TestLongRunKeepsAnEarlyFaultAndALateOne(t *testing.T) {
 	f := parse(t, `name: far-apart
-duration: 200s
+duration: 400s
 cluster: {nodes: 3, pre_vote: true}
 clients: {count: 4, rate: 25/s}
 timeline:
 - {at: 3s, crash: n1}
-- {at: 100s, for: 500ms, network: {loss: 1%}}
-- {at: 190s, for: 3s, pause: n2}
+- {repeat: 12, every: 30s, timeline: [{at: 10s, for: 500ms, network: {loss: 1%}}]}
+- {at: 390s, for: 3s, pause: n2}
 expect: {downtime: "< 2s"}`)
 	sc := shrunk(t, f, 1)
 	require.ElementsMatch(t, []string{"crash", "pause"}, verbsOf(sc))
