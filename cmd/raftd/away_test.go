@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -54,7 +53,7 @@ func TestMemoryWhileAFollowerIsAway(t *testing.T) {
 			t.FailNow()
 		}
 	}
-	c.nodes[away].signal(syscall.SIGSTOP)
+	c.nodes[away].pause(t)
 	write(256)
 	require.Less(t, c.nodes[leader].memory(t), bound, "bytes of memory, after 256 MiB while a follower was stopped")
 	c.nodes[away].kill()

@@ -62,7 +62,7 @@ func TestPausedLeader(t *testing.T) {
 	paused := c.leader(t, cl)
 	l := startLoad(t, c, 6)
 	l.progress(t, 20)
-	c.nodes[paused].signal(syscall.SIGSTOP)
+	c.nodes[paused].pause(t)
 	l.progress(t, 50)
 	c.nodes[paused].signal(syscall.SIGCONT)
 	l.progress(t, 50)
