@@ -132,6 +132,15 @@ func (s *Server) forward(ctx context.Context, w *raftpb.Request, refusal *raftpb
 	if err != nil {
 		return refusal
 	}
+	// A hung leader keeps its connection open, so a slow call ends once this node no longer follows that leader.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	slow := time.AfterFunc(s.cfg.Timeouts.ElectionMax, func() {
+		if _, err := s.until(ctx, func(v *state) bool { return v.Leader != leader }); err == nil {
+			cancel()
+		}
+	})
+	defer slow.Stop()
 	w.Forward = false
 	r, err := raftpb.NewKVClient(conn).Do(s.inCluster(ctx), w)
 	switch {

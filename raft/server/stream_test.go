@@ -136,3 +136,26 @@ func TestFailedForwardNamesTheFollower(t *testing.T) {
 	require.EqualValues(t, follower.cfg.ID, r.Node)
 	require.Contains(t, r.Error, fmt.Sprintf("forwarding to the leader %v failed", leader.cfg.ID))
 }
+
+func TestForwardToAHungLeaderEndsWithItsLeadership(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader, follower := leaderOf(t, nodes...), followerOf(t, nodes...)
+	hung, released := make(chan struct{}), make(chan struct{})
+	defer close(released)
+	require.True(t, leader.inbox.put(event{do: func() {
+		close(hung)
+		<-released
+	}}))
+	<-hung
+	for _, n := range nodes {
+		if n != leader {
+			require.NoError(t, n.onLoop(within(t), func() { n.loop.replica.SetTimeouts(n.cfg.Timeouts) }))
+		}
+	}
+
+	ctx := within(t)
+	r := follower.forward(ctx, gets("key", 1).Requests[0], &raftpb.Response{Leader: uint64(leader.cfg.ID)})
+	require.NoError(t, ctx.Err())
+	require.Equal(t, raftpb.Status_STATUS_UNKNOWN, r.Status, r.Error)
+}
