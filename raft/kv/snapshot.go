@@ -226,6 +226,7 @@ func (s *Store) restoreKeys(r *reader) {
 		v := s.add(&room[0], key, hash(key))
 		room = room[1:]
 		v.text.set(r.bytes())
+		s.stored += len(v.text.bytes)
 	}
 }
 

@@ -23,6 +23,8 @@ type Store struct {
 	values map[string]*value
 	// keys are all of values, in no order, to go through faster than a map lets one.
 	keys []*value
+	// stored is the number of bytes in all keys and values.
+	stored int
 	// sessions are in a list too, in the order they were last used in.
 	sessions       map[SessionID]*session
 	oldest, newest *session
@@ -171,6 +173,7 @@ func (s *Store) execute(c *command) (res Result, seen uint64) {
 			res.Refused = true
 		default:
 			v.text.add(c.value)
+			s.stored += len(c.value)
 			s.written(v)
 		}
 	case CAS:
@@ -207,6 +210,7 @@ func (s *Store) set(v *value, key, text []byte) {
 		if v == nil {
 			v = s.add(new(value), string(key), hash(key))
 		}
+		s.stored += len(text) - len(v.text.bytes)
 		v.text.set(text)
 		s.written(v)
 	case v != nil:
@@ -218,6 +222,7 @@ func (s *Store) set(v *value, key, text []byte) {
 func (s *Store) add(v *value, key string, keyHash uint64) *value {
 	v.key, v.keyHash, v.place = key, keyHash, len(s.keys)
 	s.values[key] = v
+	s.stored += len(key)
 	s.keys = append(s.keys, v)
 	s.fresh = append(s.fresh, v)
 	return v
@@ -226,6 +231,7 @@ func (s *Store) add(v *value, key string, keyHash uint64) *value {
 func (s *Store) remove(v *value) {
 	s.sumKeys() // so that it is not among the fresh
 	s.sum -= v.mark
+	s.stored -= len(v.key) + len(v.text.bytes)
 	last := s.keys[len(s.keys)-1]
 	last.place = v.place
 	s.keys[v.place] = last
@@ -245,6 +251,9 @@ func (s *Store) written(v *value) {
 
 // Len returns the number of keys.
 func (s *Store) Len() int { return len(s.keys) }
+
+// DataBytes returns the number of bytes in all keys and values.
+func (s *Store) DataBytes() int { return s.stored }
 
 // Get returns a key's value, or "" if it is absent, without using the log or a session.
 func (s *Store) Get(key string) string {

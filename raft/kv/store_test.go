@@ -258,6 +258,24 @@ func TestReplicasOfOneLogAgreeByteForByte(t *testing.T) {
 	}
 }
 
+func TestDataBytesCountsKeysAndValues(t *testing.T) {
+	for seed := range uint64(10) {
+		s, restored := NewStore(), NewStore()
+		for i, data := range randomLog(seed, 300) {
+			if _, err := s.Apply(raftdef.Index(i+1), data); err != nil {
+				continue // a stale command, or an expired session
+			}
+			size := 0
+			for key := range s.values {
+				size += len(key) + len(s.Get(key))
+			}
+			require.Equal(t, size, s.DataBytes())
+			require.NoError(t, restored.Restore(s.Snapshot()))
+			require.Equal(t, size, restored.DataBytes())
+		}
+	}
+}
+
 // What stores hold decides, not how they came to it; and whatever differs shows.
 func TestBytesAndDigestTellStoresApartByWhatTheyHold(t *testing.T) {
 	build := func(order []int, change func(s *Store)) *Store {

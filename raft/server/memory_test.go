@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -67,6 +68,17 @@ func TestLargeWritesLeaveABoundedLog(t *testing.T) {
 		return int(v.LastIndex-v.Base) < 3*snapshotBytes/kv.MaxValue+writers
 	})
 	require.NoError(t, n.unanswered.Acquire(within(t), maxUnanswered), "every answer has freed its room")
+}
+
+// A snapshot of a store that only grows would free nothing, and would stall the node while it copies the store.
+func TestImportTakesAtMostOneEarlySnapshot(t *testing.T) {
+	const writesPerSnapshot = snapshotBytes / kv.MaxValue
+	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
+	session, value := clientOf(t, n).Session(), strings.Repeat("x", kv.MaxValue)
+	for k := range 3 * writesPerSnapshot {
+		require.NoError(t, session.Put(within(t), strconv.Itoa(k), value))
+	}
+	require.Less(t, int(n.view.get().snapshot), 2*writesPerSnapshot)
 }
 
 func TestLargeRequestsWaitForRoom(t *testing.T) {
