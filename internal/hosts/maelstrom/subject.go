@@ -26,8 +26,10 @@ type Start func(Config) (Process, error)
 // Subject returns the subject whose nodes are started by start. It first runs the program briefly to complete the
 // profile.
 func Subject(name, version string, profile Profile, start Start) *subject.Subject {
-	profile.statesTiming = profile.Timing.Fixed()
+	// The trial gets raftsim's settings in any case, because a program may need them to declare its features.
+	stated := profile.Timing.Fixed()
 	profile.discover(start)
+	profile.statesTiming = stated
 	s := &subject.Subject{
 		Name: name, Version: version, Plain: true, Timing: profile.Timing,
 		Lacks:    slices.DeleteFunc(subject.Features(), profile.has),

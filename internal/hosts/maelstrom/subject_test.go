@@ -3,6 +3,8 @@ package maelstrom_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -100,6 +102,21 @@ func subjectOf(t *testing.T, intercept interceptor, features ...string) *subject
 		p.run()
 		return p, nil
 	})
+}
+
+func TestStatedTimeoutsKeepTheFeaturesThatNeedTheSettings(t *testing.T) {
+	const reply = `{"src":"%v","dest":"c0","body":{"type":"init_ok","in_reply_to":1,"features":["pre_vote"]}}` + "\n"
+	profile := maelstrom.Profile{Timing: subject.Timing{ElectionMin: time.Second, ElectionMax: 2 * time.Second}}
+	under := maelstrom.Subject("test", "1", profile, func(c maelstrom.Config) (maelstrom.Process, error) {
+		c.Wake = func() {}
+		p := &program{Node: maelstrom.NewNode(c)}
+		input := make([]byte, p.Unread())
+		if !strings.Contains(string(input[:p.ReadStdin(input)]), "election_timeout") {
+			return nil, errors.New("init has no election_timeout")
+		}
+		return p, p.Stdout(fmt.Appendf(nil, reply, c.ID))
+	})
+	require.NotContains(t, under.Lacks, subject.PreVote)
 }
 
 func load(t *testing.T, more string) scenarios.File {
