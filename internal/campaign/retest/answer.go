@@ -151,8 +151,7 @@ const (
 // unmetBesideSteps returns the obligations that no run has met, without the scenario's steps. A fix may remove the
 // event that a step awaits, and the retest checks by itself that the failure's situation arises.
 func unmetBesideSteps(a *triage.Account) obligation.Plan {
-	isStep := func(o obligation.Obligation) bool { return o.Kind == obligation.Step }
-	return slices.DeleteFunc(a.Plan().Unmet(obligation.Once), isStep)
+	return a.Plan().WithoutSteps().Unmet(obligation.Once)
 }
 
 // demands returns what a fix requires besides the absence of the failure, the most informative first.

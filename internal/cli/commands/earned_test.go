@@ -19,6 +19,10 @@ func TestStepThatNoRunCarriesOutIsInconclusive(t *testing.T) {
 			"timeline: [{at: 1s, restart: leader}]", "restart", "use crash with for",
 			"timeline: [{at: 1s, for: 100ms, crash: leader}]",
 		},
+		"in no round": {
+			"timeline: [{repeat: 2, every: 1s, timeline: [{at: 500ms, pause: n1, for: 1ms}, {at: 1s, restart: leader}]}]",
+			"restart", "use crash with for", "",
+		},
 		"event never comes": {
 			"timeline: [{at: 1s, await: {name: a, event: snapshot-received}}, {after: a, crash: node(a)}]",
 			"crash", "or remove the step", "",
@@ -51,6 +55,7 @@ func TestStepNeedsNoEffectAndNotEverySeed(t *testing.T) {
 		"{repeat: 5, every: 1s, timeline: [{at: 1s, for: 100ms, crash: follower}]}",
 		"{at: 1s, join: {nodes: n4, start: false}}, {at: 1500ms, remove: n4}",
 		"{during: 1s..2s, crash: follower}, {at: 1500ms, restart: n1}",
+		"{repeat: 4, every: 1s, timeline: [{at: 500ms, restart: all}, {at: 700ms, crash: leader}]}",
 	} {
 		inFolder(t, map[string]string{"x.yaml": "duration: 6s\nseeds: 1..30\ntimeline: [" + timeline + "]"})
 		exits(t, console.ExitPass, "run x.yaml")
@@ -118,7 +123,22 @@ func TestKeptTestNeedsNeitherItsStepsNorAWorkingCluster(t *testing.T) {
 	const text = "duration: 2s\nseeds: 1\n" +
 		"timeline: [{at: 10ms, crash: all}, {at: 20ms, await: {name: a, event: elected}}, {after: a, crash: node(a)}]\n"
 	about := script.AboutKeptTest("election-safety/two-leaders", "minimal.yaml")
-	inFolder(t, map[string]string{"own.yaml": text, "kept.yaml": text + "about: " + about})
+	const ownAbout = "Regression test for the lost write, from issue 12."
+	inFolder(t, map[string]string{"own.yaml": text + "about: " + ownAbout, "kept.yaml": text + "about: " + about})
 	exits(t, console.ExitInconclusive, "run own.yaml")
 	exits(t, console.ExitPass, "run kept.yaml")
+}
+
+// The longer timeout avoids the election, which is what the sweep is there to measure.
+func TestSweepNeedsItsStepsOnlyIfStrict(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `duration: 4s
+seeds: 1..5
+timeline:
+  - {at: 2s, for: 300ms, partition: [[leader], rest]}
+  - {at: 2s, await: {name: a, event: elected}}
+  - {after: a, for: 100ms, crash: node(a)}
+`})
+	const sweep = "sweep x.yaml --vary cluster.election_timeout=150ms..200ms,600ms..900ms"
+	require.Contains(t, exits(t, console.ExitPass, sweep), "not tested")
+	require.Contains(t, exits(t, console.ExitInconclusive, sweep+" --strict"), "no run has carried out line 6: crash")
 }

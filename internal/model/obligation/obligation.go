@@ -214,5 +214,10 @@ func (p Plan) Unmet(least Need) (unmet Plan) {
 	return unmet
 }
 
+// WithoutSteps returns a copy of the plan that lacks the obligations of the kind [Step].
+func (p Plan) WithoutSteps() Plan {
+	return slices.DeleteFunc(slices.Clone(p), func(o Obligation) bool { return o.Kind == Step })
+}
+
 // Has reports whether some obligation satisfies a condition.
 func (p Plan) Has(condition func(Obligation) bool) bool { return slices.ContainsFunc(p, condition) }
