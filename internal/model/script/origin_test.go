@@ -47,3 +47,16 @@ func TestInvalidOrigin(t *testing.T) {
 		require.ErrorContains(t, err, "generator like fuzz", origin)
 	}
 }
+
+func TestIsKeptTest(t *testing.T) {
+	for about, want := range map[string]bool{
+		AboutKeptTest("election-safety/two-leaders", "minimal.yaml"):      true,
+		AboutKeptTest("election-safety", "my files/minimal.yaml@seeds=1"): true,
+		AboutKeptTest("assertion/the log is sorted", "leader-failure"):    true,
+		AboutKeptTest("a failure", "rules/one-vote-per-term"):             true,
+		"Regression test for the lost write, from minimal.yaml.":          false,
+		"Regression test for compaction, from issue 12.":                  false,
+	} {
+		require.Equal(t, want, (&Scenario{About: about}).IsKeptTest(), about)
+	}
+}
