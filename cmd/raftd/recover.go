@@ -92,9 +92,9 @@ is missing or corrupt, and 4 if the copy has no usable log.end to verify its len
 }
 
 const afterRecovery = `
-If you only want to read a copy, leave cluster %[1]s and its clients as they are. Recover the copy
-without naming other nodes, start it at a new address with only itself in --peers, and read it with
---cluster %[2]s.
+If you only want to read a copy, leave cluster %[1]s and its clients as they are. It must have been
+recovered without naming other nodes; otherwise recover a fresh copy. Start it at a new address with
+only itself in --peers, and read it with --cluster %[2]s.
 
 If %[2]s replaces %[1]s, the old cluster cannot be disabled from here. A majority of its nodes that
 returns accepts writes that never reach %[2]s. So if you are replacing it:
