@@ -73,12 +73,24 @@ func TestLargeWritesLeaveABoundedLog(t *testing.T) {
 // A snapshot of a store that only grows would free nothing, and would stall the node while it copies the store.
 func TestImportTakesAtMostOneEarlySnapshot(t *testing.T) {
 	const writesPerSnapshot = snapshotBytes / kv.MaxValue
-	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
+	cfg := config(t.TempDir(), 1, addresses(t, 1))
+	cfg.SnapshotEvery = 100_000
+	n := run(t, cfg)
 	session, value := clientOf(t, n).Session(), strings.Repeat("x", kv.MaxValue)
-	for k := range 3 * writesPerSnapshot {
-		require.NoError(t, session.Put(within(t), strconv.Itoa(k), value))
+	write := func(prefix string, count int) {
+		for k := range count {
+			require.NoError(t, session.Put(within(t), prefix+strconv.Itoa(k), value))
+		}
 	}
-	require.Less(t, int(n.view.get().snapshot), 2*writesPerSnapshot)
+	write("a", writesPerSnapshot)
+	eventually(t, "the first snapshot is durable", func() bool { return n.view.get().snapshot > 0 })
+	first := n.view.get().snapshot
+
+	write("b", writesPerSnapshot+8)
+	require.NoError(t, n.onLoop(within(t), func() {
+		assert.Equal(t, first, n.loop.replica.LatestSnapshot())
+		assert.NoError(t, n.loop.replica.Compact(), "no second snapshot is in progress")
+	}))
 }
 
 func TestLargeRequestsWaitForRoom(t *testing.T) {
