@@ -181,8 +181,7 @@ func (h *Hunter) once(ctx context.Context, raftsim string, m *Mutant, q quarry) 
 		args = append(args, "--without", q.without)
 	}
 	args = append(args, "--")
-	worlds := worldsWithout(q.worlds, q.without)
-	for _, w := range worlds {
+	for _, w := range q.worlds {
 		args = append(args, w.Path)
 	}
 	watched, end := context.WithCancelCause(ctx)
@@ -222,9 +221,9 @@ func (h *Hunter) once(ctx context.Context, raftsim string, m *Mutant, q quarry) 
 		return c, fmt.Errorf("mutant %s: after %d runs %w within %v: %w", m.Name, c.Runs, errSilent, patience, ErrStuck)
 	case broken != nil:
 		return c, fmt.Errorf("mutant %s: %w", m.Name, broken)
-	case c.Runs != q.most*uint64(len(worlds)):
+	case c.Runs != q.most*uint64(len(q.worlds)):
 		return c, fmt.Errorf("mutant %s: %w, but ended (%v) after %d of %d:\n%s", m.Name, ErrStuck, cmd.ProcessState, c.Runs,
-			q.most*uint64(len(worlds)), tail(said.String()))
+			q.most*uint64(len(q.worlds)), tail(said.String()))
 	}
 	return c, nil
 }

@@ -91,3 +91,12 @@ func TestScoresSumUpHunts(t *testing.T) {
 		require.Equal(t, c.want, mutation.Sum(c.catches))
 	}
 }
+
+func TestNoTrialRunsAScenarioThatExpectsAViolation(t *testing.T) {
+	worlds, err := mutation.Worlds()
+	require.NoError(t, err)
+	require.NotEmpty(t, worlds)
+	for _, w := range worlds {
+		require.Empty(t, w.Scenario.Violates(), w.Path)
+	}
+}

@@ -1,12 +1,6 @@
 package mutation
 
-import (
-	"context"
-	"slices"
-
-	"raftsim/internal/model/script"
-	"raftsim/scenarios"
-)
+import "context"
 
 // Without is the result of a trial with the catching check disabled.
 type Without struct {
@@ -34,14 +28,4 @@ func (h *Hunter) without(ctx context.Context, raftsim string, m *Mutant, s *Scor
 	}
 	c, err := h.once(ctx, raftsim, m, q)
 	return &Without{Property: s.Property, Next: c.Property, Seeds: c.Seeds}, err
-}
-
-// worldsWithout are those of a hunt without a property: a file that expects its violation has nothing to say then.
-func worldsWithout(worlds []scenarios.File, without string) []scenarios.File {
-	return slices.DeleteFunc(slices.Clone(worlds), func(f scenarios.File) bool {
-		return slices.ContainsFunc(f.Scenario.Expect, func(e script.Expectation) bool {
-			v, ok := e.Want.(script.Violates)
-			return ok && v.Property == without
-		})
-	})
 }

@@ -14,13 +14,15 @@ import (
 	"raftsim/scenarios"
 )
 
-// Worlds returns the scenarios for mutation tests: chaos-5, then all built-in scenarios.
+// Worlds returns the scenarios for mutation tests: chaos-5, then the built-in scenarios that expect no violation. The
+// others break an assumption of Raft, and fail if a mutant merely changes or avoids their violation.
 func Worlds() ([]scenarios.File, error) {
 	chaos, err := scenarios.Load(scenarios.Chaos)
 	if err != nil {
 		return nil, err
 	}
 	shipped, err := scenarios.Shipped()
+	shipped = slices.DeleteFunc(shipped, func(f scenarios.File) bool { return f.Scenario.Violates() != "" })
 	return append([]scenarios.File{chaos}, shipped...), err
 }
 
