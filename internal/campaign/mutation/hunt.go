@@ -10,11 +10,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"raftsim/internal/campaign/recall"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -90,7 +92,8 @@ func (h *Hunter) Hunt(ctx context.Context, m *Mutant) (Score, error) {
 		catches = append(catches, c)
 	}
 	s := score()
-	if h.Weigh && s.Property != "" {
+	canBeDisabled := slices.Contains(script.Properties(), s.Property)
+	if h.Weigh && canBeDisabled {
 		if s.Without, err = h.without(ctx, raftsim, m, &s); err != nil {
 			return s, err
 		}

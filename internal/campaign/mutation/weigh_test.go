@@ -60,3 +60,32 @@ func TestAMutantThatOneCheckAloneSees(t *testing.T) {
 	require.Empty(t, score.Without.Next)
 	require.EqualValues(t, 20, score.Without.Seeds, "more than a hunt needs")
 }
+
+// No option turns the check of determinism off, so there is no trial without it.
+func TestANondeterministicMutantIsNotWeighed(t *testing.T) {
+	requireTier(t, tier.CI)
+	path := filepath.Join(t.TempDir(), "map-order.mutant")
+	require.NoError(t, os.WriteFile(path, []byte(`about: A candidate asks for votes in the order of a map.
+source: this test
+property: progress
+
+--- raft/election.go
+ 	c.becomeCandidate(now)
+-	for k, v := range c.members.ids {
++	order := map[int]NodeID{}
++	for k, v := range c.members.ids {
++		order[k] = v
++	}
++	for k, v := range order {
+`), 0o666))
+	c := open(t)
+	m, err := c.Find(path)
+	require.NoError(t, err)
+	chaos, err := scenarios.Load(scenarios.Chaos)
+	require.NoError(t, err)
+	h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{chaos}, Hunts: 1, Seeds: 30, Weigh: true}
+	score, err := h.Hunt(t.Context(), m)
+	require.NoError(t, err)
+	require.Equal(t, "determinism", score.Property)
+	require.Nil(t, score.Without)
+}
