@@ -229,7 +229,7 @@ func (f *fieldSet) anyFields(text []byte) error {
 }
 
 func jsonError(err error) error {
-	// Since Go 1.27, the decoder may report the end of the input as a syntax error, which only its text identifies.
+	// The decoder may report the end of the input as a syntax error, which only its text identifies.
 	if err == io.EOF || err == io.ErrUnexpectedEOF || err.Error() == "unexpected end of JSON input" {
 		return errors.New("not JSON: unterminated object")
 	}

@@ -5,16 +5,13 @@ inputs:
   job:
     description: A name that keeps this job's builds apart from those of the other jobs.
     required: true
-  go-version:
-    description: The Go release.
-    default: "1.26"
 
 runs:
   using: composite
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version: ${{ inputs.go-version }}
+        go-version: "1.27"
         cache: false # it would save the build cache only when go.sum changes
     - uses: actions/cache@v5
       with:

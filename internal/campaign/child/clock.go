@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/metrics"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,9 +17,6 @@ import (
 func underFakeClock(f func()) (limit direct.Limit) {
 	defer func() {
 		limit = direct.Limit{Reason: fmt.Sprint("the fake clock has failed: ", recover()), Remedy: sharingRemedy}
-		if strings.Contains(limit.Reason, "asynctimerchan") {
-			limit.Remedy = "run the test without GODEBUG=asynctimerchan"
-		}
 	}()
 	runtime.GOMAXPROCS(1) // a timer then wakes no other thread
 	// Waiting for a channel from outside stops the clock, which the machines' tickers would otherwise keep busy.

@@ -98,7 +98,7 @@ func splitPattern(pattern string, separator byte) (parts []string) {
 var (
 	summaryLine = regexp.MustCompile("\x16(PASS|FAIL)\n|" + noTests)
 	unnamedLine = regexp.MustCompile("\x16=== NAME +\n")
-	// marker matches the frame marker. Since Go 1.27, two more enclose an error, and ESC escapes any of the four.
+	// marker matches the frame marker and the two that enclose an error. ESC escapes any of the four.
 	marker = regexp.MustCompile("\x1b([\x16\x0f\x0e\x1b])|[\x16\x0f\x0e]")
 )
 

@@ -1,7 +1,6 @@
 package full
 
 import (
-	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -79,36 +78,13 @@ func TestPreemption(t *testing.T) {
 			t.Run("node", testNodeRaceIsFound)
 			if target.os == "linux" {
 				t.Run("server", testServerRaceIsFound)
-			}
-		})
-	}
-}
-
-// TestOtherGoReleases covers the supported releases that did not build this test. The go command downloads them.
-func TestOtherGoReleases(t *testing.T) {
-	tier.Require(t, tier.CI)
-	nativetest.Require(t)
-	require.NoError(t, testcache.DependOnModule())
-	t.Setenv(asCommand, "1")
-	t.Chdir("testdata/preempt")
-	for _, release := range []string{"go1.26.8", "go1.27.3"} {
-		if version.Lang(release) == version.Lang(runtime.Version()) {
-			continue
-		}
-		t.Run(release, func(t *testing.T) {
-			t.Setenv("GOTOOLCHAIN", release)
-			nativetest.Require(t, "go", "version")
-			t.Run("races", testRacesAreFoundAndReplayed)
-			t.Run("correct", testCorrectCodePasses)
-			t.Run("plain", testPlainBuildRepeats)
-			if version.Compare(release, "go1.27") >= 0 {
+				t.Run("plain", testPlainBuildRepeats)
 				t.Run("generic method", testGenericMethodCompiles)
 			}
 		})
 	}
 }
 
-// The source is not in testdata, because the gofmt of Go 1.26 rejects it.
 func testGenericMethodCompiles(t *testing.T) {
 	inFolder(t, map[string]string{
 		"go.mod": "module generic\ngo 1.27\n",

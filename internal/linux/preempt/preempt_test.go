@@ -42,12 +42,12 @@ func TestUnfamiliarLibraryIsRefused(t *testing.T) {
 }
 
 func TestCheckToolchain(t *testing.T) {
-	for _, v := range []string{"go1.26.0", "go1.26.8 X:jsonv2", "go1.26.1-X:nodwarf5", "go1.27.3"} {
+	for _, v := range []string{"go1.27.0", "go1.27.3 X:jsonv2", "go1.27.1-X:nodwarf5"} {
 		require.NoError(t, CheckToolchain(v, "linux", "arm64"))
 		require.NoError(t, CheckToolchain(v, "wasip1", "wasm"))
 	}
-	for _, v := range []string{"go1.25.4", "go1.28rc1", "devel go1.26-abcdef", ""} {
+	for _, v := range []string{"go1.26.8", "go1.28rc1", "devel go1.27-abcdef", ""} {
 		require.ErrorContains(t, CheckToolchain(v, "linux", "amd64"), "set GOTOOLCHAIN=go1.27.0")
 	}
-	require.ErrorContains(t, CheckToolchain("go1.26.0", "darwin", "arm64"), "set GOOS=wasip1")
+	require.ErrorContains(t, CheckToolchain("go1.27.0", "darwin", "arm64"), "set GOOS=wasip1")
 }

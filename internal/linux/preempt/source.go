@@ -2,11 +2,9 @@ package preempt
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
-	"go/scanner"
 	"go/token"
 	"maps"
 	"slices"
@@ -22,16 +20,9 @@ type source struct {
 
 func parseSource(path string, text []byte) (*source, error) {
 	text = bytes.TrimPrefix(text, []byte("\uFEFF"))
-	syntax, err := parser.ParseFile(token.NewFileSet(), path, text, parser.ParseComments|parser.AllErrors)
-	if list, ok := errors.AsType[scanner.ErrorList](err); ok {
-		err = slices.DeleteFunc(list, isGenericMethod).Err()
-	}
+	syntax, err := parser.ParseFile(token.NewFileSet(), path, text, parser.ParseComments)
 	return &source{path: path, text: text, syntax: syntax, insertions: map[int]string{}}, err
 }
-
-// isGenericMethod reports whether the parser of Go 1.26 objects to a method with type parameters, which Go 1.27 allows.
-// It parses the method all the same, and the compiler enforces the package's language version.
-func isGenericMethod(e *scanner.Error) bool { return e.Msg == "method must have no type parameters" }
 
 func (s *source) insert(at token.Pos, text string) { s.insertions[int(at-s.syntax.FileStart)] += text }
 

@@ -21,8 +21,8 @@ import (
 	"time"
 )
 
-// goReleases lists the releases whose standard library the patches are tested with, the oldest first.
-var goReleases = []string{"go1.26", "go1.27"}
+// goRelease is the release whose standard library the patches are tested with.
+const goRelease = "go1.27"
 
 var targets = []string{"linux/amd64", "linux/arm64", "wasip1/wasm"}
 
@@ -33,9 +33,9 @@ var rules embed.FS
 
 // CheckToolchain returns an error unless the Go version and the target, as printed by go env, are supported.
 func CheckToolchain(goVersion, goos, goarch string) error {
-	if release, _, _ := strings.Cut(goVersion, " "); !slices.Contains(goReleases, version.Lang(release)) {
+	if release, _, _ := strings.Cut(goVersion, " "); version.Lang(release) != goRelease {
 		return fmt.Errorf("preemption needs %s, but the go command is %s; set GOTOOLCHAIN=%s.0 or a later patch",
-			strings.Join(goReleases, " or "), goVersion, goReleases[len(goReleases)-1])
+			goRelease, goVersion, goRelease)
 	}
 	if target := goos + "/" + goarch; !slices.Contains(targets, target) {
 		return fmt.Errorf("cannot simulate programs for %s; set GOOS=wasip1 GOARCH=wasm, "+

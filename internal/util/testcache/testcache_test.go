@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/util/tier"
-
 	"github.com/stretchr/testify/require"
 )
 
@@ -41,10 +39,9 @@ func (m module) write(name, text string) {
 	require.NoError(m.t, os.Chtimes(path, old, old))
 }
 
-func (m module) runTest(env ...string) string {
+func (m module) runTest() string {
 	cmd := exec.CommandContext(m.t.Context(), "go", "test", "-vet=off", "./a")
 	cmd.Dir = m.dir
-	cmd.Env = append(cmd.Environ(), env...)
 	out, err := cmd.CombinedOutput()
 	require.NoError(m.t, err, "%s", out)
 	return string(out)
@@ -59,18 +56,11 @@ func TestChangedFileExpiresTheResult(t *testing.T) {
 	require.NotContains(t, m.runTest(), "(cached)")
 }
 
-// Disable relies on how the go command stores results, so each supported version of Go is tested.
+// Disable relies on how the go command stores results.
 func TestDisabledResultIsNotReused(t *testing.T) {
-	for _, toolchain := range []string{"local", "go1.27.3"} {
-		t.Run(toolchain, func(t *testing.T) {
-			if toolchain != "local" {
-				tier.Require(t, tier.CI) // the go command downloads it
-			}
-			for statement, cached := range map[string]bool{"": true, "Disable(); Disable()": false} {
-				m := newModule(t, statement)
-				m.runTest("GOTOOLCHAIN=" + toolchain)
-				require.Equal(t, cached, strings.Contains(m.runTest("GOTOOLCHAIN="+toolchain), "(cached)"), statement)
-			}
-		})
+	for statement, cached := range map[string]bool{"": true, "Disable(); Disable()": false} {
+		m := newModule(t, statement)
+		m.runTest()
+		require.Equal(t, cached, strings.Contains(m.runTest(), "(cached)"), statement)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"strings"
 )
 
-const toolchain = "go1.26.8"
+const toolchain = "go1.27.3"
 
 // architecture describes how to extract the code for a GOARCH.
 type architecture struct {
