@@ -80,7 +80,7 @@ func TestWrongSettings(t *testing.T) {
 	}
 	_, err := settledWith(t, []string{"RAFTD_HEARTBEAT=often", "RAFTD_INSECURE=perhaps"})
 	require.ErrorContains(t, err, "RAFTD_HEARTBEAT=often: want a time such as 150ms or 2s")
-	require.ErrorContains(t, err, "RAFTD_INSECURE=perhaps: want true or false")
+	require.ErrorContains(t, err, "RAFTD_INSECURE=perhaps: must be true or false")
 	_, err = settledWith(t, []string{"RAFTD_CONFIG=" + write(t, "n.yaml", "")})
 	require.NoError(t, err, "an empty file says nothing")
 }

@@ -24,7 +24,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"get k --timout 1s":            "unknown flag --timout; did you mean --timeout?",
 		"get k --timeout soon":         "--timeout soon: want a time such as 150ms or 2s",
 		"get k --timeout 0s":           "--timeout 0s: want a duration such as 5s",
-		"get k --json=maybe":           "--json maybe: want true or false",
+		"get k --json=maybe":           "--json maybe: must be true or false",
 		"get k --tls-ca ca.crt":        "TLS needs three files: --tls-ca, --tls-cert and --tls-key",
 		"member add":                   "raftd member add needs at least one node name",
 		"member add x=host:1":          `invalid node name "x": want n1, n2 and so on`,

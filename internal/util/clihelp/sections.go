@@ -58,7 +58,7 @@ func flagSections(cmd *cobra.Command) (sections []section) {
 		s := section{Title: title, Flags: new(pflag.FlagSet)}
 		for _, name := range strings.Fields(names) {
 			if flag := cmd.LocalFlags().Lookup(name); flag != nil {
-				s.Flags.AddFlag(flag)
+				s.Flags.AddFlag(forHelp(flag))
 				listed[name] = true
 			}
 		}
@@ -67,9 +67,18 @@ func flagSections(cmd *cobra.Command) (sections []section) {
 	rest.Flags.SortFlags = cmd.Flags().SortFlags
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		if !listed[flag.Name] {
-			rest.Flags.AddFlag(flag)
+			rest.Flags.AddFlag(forHelp(flag))
 		}
 	})
 	sections = append(sections, rest)
 	return slices.DeleteFunc(sections, func(s section) bool { return !s.Flags.HasAvailableFlags() })
+}
+
+// forHelp hides the method IsBoolFlag of a switch. pflag would add [=true|false] to its name, and widen every line.
+func forHelp(flag *pflag.Flag) *pflag.Flag {
+	shown := *flag
+	if flag.Value.Type() == "bool" {
+		shown.Value = struct{ pflag.Value }{flag.Value}
+	}
+	return &shown
 }

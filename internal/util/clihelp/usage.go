@@ -59,12 +59,9 @@ func flagError(cmd *cobra.Command, err error) error {
 	return Usagef("%w; see %s --help", err, cmd.CommandPath())
 }
 
-// InvalidValue replaces the parse errors of pflag's own types, which quote Go function names.
+// InvalidValue replaces pflag's error for a duration with one that has examples.
 func InvalidValue(f *pflag.Flag, err error) error {
-	switch kind := f.Value.Type(); {
-	case kind == "bool" && errors.Is(err, strconv.ErrSyntax):
-		return errors.New("want true or false")
-	case kind == "duration":
+	if f.Value.Type() == "duration" {
 		return errors.New("want a time such as 150ms or 2s")
 	}
 	return err
