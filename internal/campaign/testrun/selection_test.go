@@ -13,13 +13,13 @@ func TestPatternsNameSeeds(t *testing.T) {
 		seeds string
 		whole bool
 	}{
-		"":                                        {"", true},
-		"TestA/dir":                               {"", true},
-		"TestA/dir/x/seed=906":                    {"906", false},
-		`^TestA$/^dir$/^x$/^seed=906#01$`:         {"906", false},
-		`^\QTestA\E$/^\Qdir\E$/x/^\Qseed=906\E$`:  {"906", false},
-		"A/(dir|a/b)/[x/|]/seed=(7|9)":            {"7,9", false},
-		"A/dir/x/seed=1..5":                       {"1..5", false},
+		"":                                       {"", true},
+		"TestA/dir":                              {"", true},
+		"TestA/dir/x/seed=906":                   {"906", false},
+		`^TestA$/^dir$/^x$/^seed=906#01$`:        {"906", false},
+		`^\QTestA\E$/^\Qdir\E$/x/^\Qseed=906\E$`: {"906", false},
+		"A/(dir|a/b)/[x/|]/seed=(7|9)":           {"7,9", false},
+		"A/dir/x/seed=1..5":                      {"1..5", false},
 		"A/dir/x/seed=7|A/dir/y/seed=8|///seed=9": {"7,9", false},
 		"A/dir/x/seed=7|TestA":                    {"7", true},
 		"A/dir/x/seed=7|TestB":                    {"7", false},
