@@ -14,8 +14,9 @@ import (
 // the bytes that operations allocate and scan. All counts are deterministic.
 
 const (
-	// maxSteps, maxAllocated and maxScanned bound one call of decode.
-	maxSteps     = 5_000_000
+	// maxSteps, maxAllocated and maxScanned bound one call of decode. The interpreter charges ten steps for each call
+	// and loop iteration, and [meter] turns most operators into calls.
+	maxSteps     = 25_000_000
 	maxAllocated = 4 * framing.MaxMessage
 	maxScanned   = 32 * framing.MaxMessage
 	// maxState bounds the dicts that a decoder keeps between calls.

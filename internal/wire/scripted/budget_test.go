@@ -68,6 +68,7 @@ func TestCostlyOperationsAreBounded(t *testing.T) {
 func TestLinearDecodersStayWithinTheBudget(t *testing.T) {
 	const lines = "text = (x * 25 + '\\n') * 20000\n    "
 	for _, body := range []string{
+		"c, l = 0, list(range(256))\n    for b in range(260000): c = l[(c ^ b) & 255] ^ (c >> 8)", // a checksum
 		lines + "while text: text = text[101:]",
 		lines + "while text: text = text.partition('\\n')[2]",
 		lines + "at = 0\n    while at < len(text): at = text.find('\\n', at) + 1",

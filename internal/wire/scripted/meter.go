@@ -29,10 +29,8 @@ var comparisons = []syntax.Token{syntax.EQL, syntax.NEQ, syntax.LT, syntax.LE, s
 // meteringHelpers returns the functions that a rewritten file calls, and replacements for Starlark's own.
 func meteringHelpers() starlark.StringDict {
 	all := starlark.StringDict{}
-	// Each inserted call adds a step, which the decoder's author has not written.
 	add := func(name string, f func(*budget, arguments) (starlark.Value, error)) {
 		all[name] = builtin(name, func(t *starlark.Thread, _ string, args arguments) (starlark.Value, error) {
-			t.Steps--
 			return f(budgetOf(t), args)
 		})
 	}

@@ -68,7 +68,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"return 7":                              "d.star:2: decode must return a dict",
 		"return {'a': 1 << 64}":                 "d.star:2: a record cannot hold",
 		"l = []; l.append(l); return {'a': l}":  "d.star:2: a message is nested too deeply",
-		"while x: s.port":                       "d.star:4: more than 5000000 steps",
+		"while x: s.port":                       "d.star:4: more than 25000000 steps",
 		"while True: x += x":                    memory,
 		"while True: x = x + x":                 memory,
 		"x * (1 << 28)":                         memory,
