@@ -47,25 +47,11 @@ func (g goCode) windowsOf(f *gosym.Func) (sites []lockSite) {
 			slowCall, unlockSlow = address, name
 		}
 	}
-	if slowCall != 0 {
-		for _, branch := range g.unlockBranches(f, slowCall) {
-			add(windowBranch, source.AfterUnlock, branch, unlockSlow)
-		}
+	adds := func(inst x86asm.Inst) bool { return inst.Op == x86asm.XADD }
+	for _, path := range g.fastPaths(f, adds, slowCall) {
+		add(windowBranch, source.AfterUnlock, path.branch, unlockSlow)
 	}
 	return sites
-}
-
-// unlockBranches returns the branch that follows the atomic addition of each inlined Mutex.Unlock.
-func (g goCode) unlockBranches(f *gosym.Func, slowCall uint64) (branches []uint64) {
-	added := false
-	for address, inst := range g.instructions(f) {
-		_, jumps := inst.Args[0].(x86asm.Rel)
-		if added && (inst.Op == x86asm.JE || inst.Op == x86asm.JNE) {
-			branches = append(branches, address)
-		}
-		added = added && !jumps || inst.Op == x86asm.XADD && g.precedesInSource(address, slowCall)
-	}
-	return branches
 }
 
 func (t *Thread) sleepInWindow(site lockSite, d time.Duration) {
