@@ -202,9 +202,11 @@ func (s *Shared) execute(t *Thread) bool {
 	case suspended:
 	default:
 		t.finish(result)
+		// The budget ends a loop that only reads the clock. Between two polls, Go's GC may wake sysmon with a futex.
+		neutral := call == syscall.SYS_CLOCK_GETTIME || call == syscall.SYS_FUTEX
 		if fruitless(call, result) {
 			t.Polls++
-		} else if call != syscall.SYS_CLOCK_GETTIME { // the budget ends a loop that only reads the clock
+		} else if !neutral {
 			t.Polls = 0
 		}
 	}
