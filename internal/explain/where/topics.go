@@ -224,9 +224,9 @@ var topics = []topic{
 // isEffect reports whether a statement is one of those from which the topic's slice starts.
 func (t *topic) isEffect(s *statement) bool {
 	durability := fileOperation.MatchString(s.code) || s.branch && mentions(s.code, t.names) > 0
-	fillsMessage := s.continues && len(s.stored) == 0 && !t.contents && !t.catchesUp
-	return s.assigned(t.state) != "" && !fillsMessage ||
-		mentions(s.in.name, t.functions) > 0 || t.files && durability
+	field := s.assigned(t.state)
+	fillsMessage := s.continues && !slices.Contains(s.stored, field) && !t.contents && !t.catchesUp
+	return field != "" && !fillsMessage || mentions(s.in.name, t.functions) > 0 || t.files && durability
 }
 
 // skipsEffect reports whether a branch has kept such a statement from running.
