@@ -226,7 +226,8 @@ func (t *topic) isEffect(s *statement) bool {
 	durability := fileOperation.MatchString(s.code) || s.branch && mentions(s.code, t.names) > 0
 	field := s.assigned(t.state)
 	fillsMessage := s.continues && !slices.Contains(s.stored, field) && !t.contents && !t.catchesUp
-	return field != "" && !fillsMessage || mentions(s.in.name, t.functions) > 0 || t.files && durability
+	changesState := field != "" && !fillsMessage
+	return changesState || mentions(s.in.name, t.functions) > 0 || (t.files && durability)
 }
 
 // skipsEffect reports whether a branch has kept such a statement from running.
