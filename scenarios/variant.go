@@ -32,7 +32,7 @@ func (f File) Set(settings ...script.Setting) (File, error) {
 	name := testname.Name{Source: f.Path, Settings: settings}
 	// Traces and subprocesses take the source, so it has to include the settings.
 	changed, err := Parse(name.String(), source)
-	changed.original, changed.shared = &next, !f.own() && !name.SetsExpectations()
+	changed.original, changed.shared = &next, !f.Own() && !name.SetsExpectations()
 	changed.written = withSettings(f.written, &next)
 	return changed, err
 }

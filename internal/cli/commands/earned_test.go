@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
-	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -119,14 +118,14 @@ func TestDeclaredGapIsAPass(t *testing.T) {
 	}
 }
 
-func TestKeptTestNeedsNeitherItsStepsNorAWorkingCluster(t *testing.T) {
-	const text = "duration: 2s\nseeds: 1\n" +
-		"timeline: [{at: 10ms, crash: all}, {at: 20ms, await: {name: a, event: elected}}, {after: a, crash: node(a)}]\n"
-	about := script.AboutKeptTest("election-safety/two-leaders", "minimal.yaml")
-	const ownAbout = "Regression test for the lost write, from issue 12."
-	inFolder(t, map[string]string{"own.yaml": text + "about: " + ownAbout, "kept.yaml": text + "about: " + about})
-	exits(t, console.ExitInconclusive, "run own.yaml")
-	exits(t, console.ExitPass, "run kept.yaml")
+func TestDescriptionOfAKeptTestExcusesNothing(t *testing.T) {
+	const head = "about: Regression test for election-safety/two-leaders, from minimal.yaml.\nduration: 2s\nseeds: 1\n"
+	inFolder(t, map[string]string{
+		"dead.yaml": head + "timeline: [{at: 10ms, crash: all}]",
+		"step.yaml": head + "timeline: [{at: 1s, restart: n1}]",
+	})
+	require.Contains(t, exits(t, console.ExitInconclusive, "run dead.yaml"), "no leader was elected")
+	require.Contains(t, exits(t, console.ExitInconclusive, "run step.yaml"), "no run has carried out line 4: restart")
 }
 
 // The longer timeout avoids the election, which is what the sweep is there to measure.

@@ -47,19 +47,3 @@ func TestInvalidOrigin(t *testing.T) {
 		require.ErrorContains(t, err, "generator like fuzz", origin)
 	}
 }
-
-func TestIsKeptTest(t *testing.T) {
-	for about, want := range map[string]bool{
-		AboutKeptTest("election-safety/two-leaders", "minimal.yaml"):      true,
-		AboutKeptTest("election-safety", "my files/minimal.yaml@seeds=1"): true,
-		AboutKeptTest("assertion/the log is sorted", "leader-failure"):    true,
-		AboutKeptTest("determinism/runs-differ", "swarm"):                 true,
-		AboutKeptTest("a failure", "rules/one-vote-per-term"):             true,
-		"Regression test for the lost write, from minimal.yaml.":          false,
-		"Regression test for progress, from issue 12.":                    false,
-		"Regression test for failover, from JIRA-123.":                    false,
-		"Regression test for issue/12, from production.":                  false,
-	} {
-		require.Equal(t, want, (&Scenario{About: about}).IsKeptTest(), about)
-	}
-}
