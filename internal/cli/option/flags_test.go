@@ -1,6 +1,7 @@
 package option
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -51,4 +52,15 @@ func TestGivenFilesAreListedByAccess(t *testing.T) {
 	require.NoError(t, cmd.ParseFlags([]string{"--known", "a", "-o", "b"}))
 	require.Equal(t, []PathFlag{{"known", "a"}}, InputFlags(&cmd))
 	require.Equal(t, []PathFlag{{"out", "b"}}, OutputFlags(&cmd))
+}
+
+func TestSeedsRefusesOnlyANumberThatMayBeACount(t *testing.T) {
+	for _, text := range []string{"0", "1", "7..7", "3,9", "1..1000"} {
+		_, err := ReadSeeds(text)
+		require.NoError(t, err, text)
+	}
+	for _, text := range []string{"2", " 2", "1000"} {
+		_, err := ReadSeeds(text)
+		require.ErrorContains(t, err, "or --seed "+strings.TrimSpace(text)+" ")
+	}
 }
