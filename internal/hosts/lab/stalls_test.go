@@ -20,10 +20,12 @@ func TestOrdinaryStallsGetAFailure(t *testing.T) {
 	t.Run("no command passes", func(t *testing.T) {
 		dir := t.TempDir()
 		writeFiles(t, dir, map[string]string{
-			"short.yaml": "name: short\nduration: 1ms\ntimeline: [{at: 0s, crash: all}]\n",
+			"short.yaml":   "name: short\nduration: 1ms\ntimeline: [{at: 0s, crash: all}]\n",
+			"no-step.yaml": "duration: 1ms\ntimeline: [{at: 0s, restart: n1}]\n",
 		})
 		short := filepath.Join(dir, "src", "short.yaml")
-		for _, line := range []string{"fuzz --time 1m", "sweep " + short, "replay --seed 1 " + short} {
+		noStep := "replay --seed 1 " + filepath.Join(dir, "src", "no-step.yaml")
+		for _, line := range []string{"fuzz --time 1m", "sweep " + short, "replay --seed 1 " + short, noStep} {
 			out := raftsim(t, 1, locksTwice, line)
 			require.Contains(t, out, "FAIL: no-panic/call-blocked (in the start-up check)", line)
 			require.NotRegexp(t, "PASS|INCOMPLETE", out)
