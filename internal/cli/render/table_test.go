@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -147,4 +148,19 @@ func TestUndecidedHistoryOutweighsAHeldRuleAndUncheckedReads(t *testing.T) {
 	runner.Default = true
 	require.NotNil(t, runner.UncheckedReads())
 	require.Contains(t, runner.Incomplete(), why)
+}
+
+func TestGapIsReplayedWithASeedThatRan(t *testing.T) {
+	file, err := scenarios.Load("rules/late-votes")
+	require.NoError(t, err)
+	table := NewTable([]scenarios.File{file})
+	table.Rows[0].Seeds = script.Seeds{{First: 7, Last: 8}}
+	for seed := range table.Rows[0].Seeds.All() {
+		r := file.Run(seed, scenarios.Options{})
+		r.Rules = []rule.Evidence{{Rule: rule.LateVotes, Checkable: true, Reason: "no vote was late"}}
+		r.Rules[0].Require("a late vote").Futile = true
+		table.Add(&r)
+	}
+	require.Regexp(t, `look into a gap .*replay rules/late-votes --seed 7 `,
+		fmt.Sprint(table.ruleSteps(console.Streams{}, &mutant.Flag{}, nil)))
 }
