@@ -90,7 +90,7 @@ func exitCodes() reference.Table {
 	return reference.Table{
 		Name: "exit-codes", Title: "Exit codes.", Header: []string{"exit code", "meaning", "verdict"},
 		Rows: [][]string{
-			row(console.ExitPass, "Every expectation held, or every failure is known.", "pass"),
+			row(console.ExitPass, "The required tests took place, and any failure is known.", "pass"),
 			row(console.ExitViolation, "A check failed.", "violation"),
 			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
 			row(console.ExitInconclusive, "A required test did not take place, a check exhausted its budget, or the "+
