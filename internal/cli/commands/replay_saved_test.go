@@ -62,8 +62,9 @@ func TestOldMinimalFileThatLostItsFailure(t *testing.T) {
 		"fixed.yaml": strings.Replace(text, "drift: -50%", "drift: -0.01%", 1),
 	})
 	const shown = "PASS: the scenario expects this failure"
-	for _, command := range []string{"run ", "replay --seed " + other + " "} {
-		out := exits(t, console.ExitViolation, command+minimal+" --details")
+	codes := map[string]int{"run ": console.ExitViolation, "replay --seed " + other + " ": console.ExitInconclusive}
+	for command, code := range codes {
+		out := exits(t, code, command+minimal+" --details")
 		require.Contains(t, out, "no longer shows")
 		require.Contains(t, followSearch(t, out).out, shown)
 	}

@@ -94,6 +94,16 @@ func TestLostFailureIsNoPass(t *testing.T) {
 	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "shrink "+place), "raftsim retest")
 }
 
+func TestMinimalFileThatIsNotReproducedIsInconclusive(t *testing.T) {
+	const text = "duration: 1s\nexpect: [{violates: election-safety}]\nseeds: "
+	inFolder(t, map[string]string{"one.yaml": text + "7", "several.yaml": text + "1..3"})
+	for _, args := range []string{"one.yaml", "one.yaml --seed 7", "one.yaml --search 3", "several.yaml"} {
+		require.NotContains(t, exits(t, console.ExitInconclusive, "replay "+args), "FAIL")
+		exits(t, console.ExitInconclusive, "shrink "+args)
+	}
+	exits(t, console.ExitViolation, "run one.yaml")
+}
+
 func TestAnotherFailureIsNotTheRecordedOne(t *testing.T) {
 	_, place := saveInEveryForm(t)
 	saveAs(t, "night.jsonl", strings.Replace(contentOf(t, "night.jsonl"), `"code":"panic"`, `"code":"halt"`, 1))
@@ -145,6 +155,7 @@ func TestFuzzerInputBecomesARegressionTest(t *testing.T) {
 	inFolder(t, map[string]string{input: "go test fuzz v1\n[]byte(\"\\x0a\\x03\\xfa\\x32\")\n"})
 	remembering(t, mine(""), 0, "retest --failed 10/40 --keep tests "+input)
 	remembering(t, mine(""), 0, "run tests")
+	require.Contains(t, remembering(t, mine(""), console.ExitInconclusive, "replay "+input), "NOT REPRODUCED")
 	for draw := range uint64(2) { // at most one of them fails seed 1
 		remembering(t, unlucky(draw, "bug"), 1, "replay "+input)
 		remembering(t, unlucky(draw, "bug"), 1, "run tests --first")

@@ -69,7 +69,7 @@ func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) 
 	require.Contains(t, shrunk.err, given.err)
 
 	given = raftsim(t, "replay", "--details", "never.yaml", "--seed", "5")
-	require.Equal(t, 1, given.code)
+	require.Equal(t, 3, given.code)
 	require.Regexp(t, `no seed of 5,1..2 violates leader-elected\n.*\nfound it again with seed 3 `,
 		raftsim(t, "replay", "--details", "never.yaml").err)
 

@@ -181,11 +181,9 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 			file.Path, seed, original.Detail)
 	}
 	run.ReportLoss(s, original, &f.mutant)
-	if run.Lost() && original.Verdict == scenarios.Pass {
+	lost := run.Lost() && original.Verdict == scenarios.Pass
+	if lost || original.NotReproduced() || run.LacksSelected(original) {
 		return console.Exit(console.ExitInconclusive)
-	}
-	if run.LacksSelected(original) {
-		return console.Exit(console.ExitNothingRan)
 	}
 	sound, end, err := mutant.AskUnmutated()
 	if err != nil {
