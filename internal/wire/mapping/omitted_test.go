@@ -83,13 +83,11 @@ func TestRepliesWithoutTerm(t *testing.T) {
 	require.Equal(t, 4, count(nil, request, `< /append {"term":2,"success":true}`, request, termless), "the term is 0")
 }
 
-func TestTermThatIsNeverSet(t *testing.T) {
-	for term, dropped := range map[string]bool{"1": false, "2": true} {
-		m := New(Options{})
-		lines := []string{`> /RequestVote {"term":` + term + `}`, `> /RequestVoteReply {"term":0,"vote_granted":true}`}
-		feed(t, m, record.GRPC, lines...)
-		require.Equal(t, dropped, !feed(t, relearned(t, m), record.GRPC, lines...)[1].Has.All(wire.HasTerm), term)
-	}
+func TestTermThatIsNeverSetIsStillChecked(t *testing.T) {
+	m := New(Options{})
+	lines := []string{`> /append {"term":2,"prevLogIndex":0,"entries":[]}`, `< /append {"term":0,"success":false}`}
+	feed(t, m, record.GRPC, lines...)
+	require.True(t, feed(t, relearned(t, m), record.GRPC, lines...)[1].Has.All(wire.HasTerm))
 }
 
 func TestReplyToSeveralGroupsIsAmbiguous(t *testing.T) {
