@@ -162,8 +162,9 @@ func TestFieldWithAnUnusualNameIsFoundThroughTheBranch(t *testing.T) {
 
 func TestPanicIsTakenFromItsTrace(t *testing.T) {
 	for trace, want := range map[string][]string{
-		"goroutine 7 [running]:": {"panic index", "caller call", "branch old", "lock lock"},
-		"a log line":             {"last unlock", "caller call", "branch old"},
+		"goroutine 7 [running]:":            {"panic index", "caller call", "branch old", "lock lock"},
+		"goroutine 7 [running] {node: n1}:": {"panic index", "caller call", "branch old", "lock lock"},
+		"a log line":                        {"last unlock", "caller call", "branch old"},
 	} {
 		e := newExample(t, topicOf(script.NoPanic, "", nil))
 		e.Result.Stack = fmt.Sprintf("%s\nf()\n\t%s:%d +0x1\ng()\n\t%[2]s:%[4]d +0x2",

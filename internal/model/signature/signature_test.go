@@ -91,3 +91,12 @@ func TestShortStackOmitsTheHarnessOfALab(t *testing.T) {
 	require.Equal(t, "kvraft.(*KVServer).Get  6.5840/kvraft/server.go:9\n", ShortStack(header+handler+harness))
 	require.Contains(t, ShortStack(header+harness), "labrpc.Handle", "a stack is never empty")
 }
+
+func TestSiteIgnoresGoroutineLabels(t *testing.T) {
+	const frames = "\nmain.restore()\n\t/src/main.go:15 +0x1\n\ngoroutine 1 [sleep]:\nmain.main()\n\t/src/main.go:9 +0x1\n"
+	for _, header := range []string{
+		"[running]:", "[running] {node: n1}:", `[running, locked to thread] {a: "}", b: "[x]"}:`,
+	} {
+		require.Equal(t, "main.restore (main.go:15)", Site("panic: boom\n\ngoroutine 7 "+header+frames, false), header)
+	}
+}
