@@ -138,3 +138,16 @@ func sampledFew(t *testing.T, all []string) []string {
 	}
 	return chosen[:len(chosen)/3]
 }
+
+// Calls that wait for a connection survive a follower's crash, and would restart a damaged transfer.
+func TestIgnoredChunkOffsetFailsWithEverySeed(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	for _, setting := range []string{"", "kills"} {
+		under := withFlags(t, serverWith(t, setting), "-bug=chunk-offset-ignored").Subject
+		for seed := uint64(1); seed <= 3; seed++ {
+			r := runRule(t, under, rule.SnapshotRecovery, seed)
+			require.Equal(t, scenarios.Violation, r.Verdict, "%q, seed %d", setting, seed)
+		}
+	}
+}
