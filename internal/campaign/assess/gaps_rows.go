@@ -43,6 +43,11 @@ func (r *Runner) excludes(row *Row) bool {
 		row.topic() == snapshotTopic && r.lacksSnapshots()
 }
 
+// AwaitsReplication reports whether a remedy asks for a client, although the subject cannot replicate a write yet.
+func (a *Assessment) AwaitsReplication(remedy string) bool {
+	return remedy == capability.AddClient && slices.Contains(a.Unimplemented, capability.PartReplication)
+}
+
 // addAbsentTests adds the tests that have not taken place at all. If no rule of a test's topic has taken place either,
 // the short result names the topic instead.
 func (r *Runner) addAbsentTests(l *gapList) {
@@ -66,6 +71,10 @@ func (r *Runner) addAbsentTests(l *gapList) {
 			if row.IsRule() && row.NeedsMoreSeeds() || row.Case.Basic() {
 				g.Brief.Command = moreSeeds(row.File.Path)
 			}
+		case r.AwaitsReplication(g.Remedy):
+			covered = true
+			g.Remedy = ""
+			g.Brief.Remedy = ""
 		case g.Remedy == caps.Need(capability.Reads).Remedy:
 			covered = covered || l.shows(readTopic)
 		case g.Remedy == probe.SnapshotRemedy(caps) && g.Brief.What == snapshotTopic:
