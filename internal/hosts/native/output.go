@@ -49,6 +49,15 @@ func (l *Lines) Flush() {
 // Tail keeps the latest lines of a log.
 type Tail struct{ lines []string }
 
+// TailOf returns the latest lines of some output.
+func TailOf(output []byte) *Tail {
+	t := &Tail{}
+	lines := Lines{Each: t.Add}
+	lines.Add(output)
+	lines.Flush()
+	return t
+}
+
 // Add appends a line.
 func (t *Tail) Add(line string) {
 	if len(t.lines) == 2*keptLines {

@@ -148,10 +148,22 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		}
 	}
 	stdout, stderr := &native.Lines{Each: h.scanning(line)}, &native.Lines{Each: h.scanning(line)}
+	var serverFailed func(kernel.Exit, []byte) bool
+	exitOutput := output
+	if main && h.node != nil && !h.server.surveying {
+		serverFailed = func(exit kernel.Exit, written []byte) bool {
+			err := &native.ExitError{Exit: exit, Output: native.TailOf(written)}
+			if !d.endsWithChild(err) {
+				return false
+			}
+			exitOutput = err.Output
+			return true
+		}
+	}
 	d.startedAt = h.env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
 		// A console loop would spin at the end of its input, so standard input stays open.
-		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add, Observed: true,
+		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add, Observed: true, ServerFailed: serverFailed,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()
@@ -163,7 +175,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 				handle = d.stopped
 			}
 			d.process, d.stopped = nil, nil
-			handle(&native.ExitError{Program: d.title(), Exit: exit, Output: output})
+			handle(&native.ExitError{Program: d.title(), Exit: exit, Output: exitOutput})
 		},
 	})
 }

@@ -98,6 +98,7 @@ func TestHosts(t *testing.T) {
 		"processes, init commands and tmpfs":           testProcesses,
 		"depends_on orders the first start":            testStartOrder,
 		"a restart policy covers only failed starts":   testRestartPolicy,
+		"a supervisor hides no failure of its server":  testSupervisor,
 		"a script's child ends with the script":        testOrphans,
 		"every node can have its own command and port": testFixedSize,
 		"a failed start-up says what to do":            testStartupMessages,
@@ -274,6 +275,33 @@ func testRestartPolicy(t *testing.T, file func(string) string) {
 	requireVerdict(t, scenarios.Pass, r)
 	require.Greater(t, log.during(1, 9, "^n1 starts is"), 5, "a peer that is down accounts for the crash loop")
 	require.Equal(t, 1, log.during(9, 16, "^n1 I am"))
+}
+
+func testSupervisor(t *testing.T, file func(string) string) {
+	const serve = "/app/agent serve=:7000 'say=I am n1' "
+	const failLater = "sleep=2500ms get=http://n2:7000 say=oops exit=2"
+	withScript := func(script string) scenarios.Options {
+		return open(t, file(agentFile+`nodes: {n1: {command: [/bin/sh, -c, "`+script+`"]}}`))
+	}
+	r, _ := runLogged(t, withScript("while :; do "+serve+failLater+"; echo again; done"), "4s", "")
+	requireVerdict(t, scenarios.Violation, r)
+	require.Contains(t, r.Line(), "n1 halted: agent exited with code 2: oops")
+
+	r, _ = runLogged(t, withScript(serve+"& /app/agent serve=:7001 "+failLater+" 2>/tmp/log; wait"), "4s", "")
+	require.Contains(t, r.Line(), "exited with code 2: oops", "the reason is the server's, wherever its output goes")
+
+	for name, script := range map[string]string{
+		"a temporary server before Raft": "/app/agent serve=:7000 exit=2; " + serve,
+		"a helper that serves nothing":   serve + "& /app/agent " + failLater + "; wait",
+	} {
+		r, _ = runLogged(t, withScript(script), "4s", "")
+		require.Equal(t, scenarios.Pass, r.Verdict, "%s: %s", name, r.Line())
+	}
+
+	const slowStop = "trap '/app/agent serve=:7001 exit=1; echo stopped; exit' TERM; "
+	r, log := runLogged(t, withScript(slowStop+serve+"& wait"), "4s", "{during: 1s..3s, stop: n1}")
+	requireVerdict(t, scenarios.Pass, r)
+	log.once(t, "^n1 stopped")
 }
 
 func testOrphans(t *testing.T, file func(string) string) {

@@ -173,15 +173,19 @@ func (n *node) Stop(stopped func()) (grace time.Duration) {
 // checkShutdown accepts any exit code, because servers differ in what they return after a signal. It does not accept
 // a crash.
 func (h *host) checkShutdown(exit *native.ExitError) {
-	_, crashed := crashSignals()[exit.Exit.Signal]
 	switch status := h.cluster.member(h.node.id).status; {
 	case status == absent || status == removing:
-	case crashed || exit.Panicked():
+	case crashedInShutdown(exit):
 		exit.Program += ", while shutting down,"
 		h.machine.Crashed(exit)
 	case exit.Exit.Signal == int(syscall.SIGKILL):
 		h.machine.Warn(exit.Program + " was killed, because it still ran at the end of its grace period")
 	}
+}
+
+func crashedInShutdown(exit *native.ExitError) bool {
+	_, crashed := crashSignals()[exit.Exit.Signal]
+	return crashed || exit.Panicked()
 }
 
 // Kill implements [operator.Server].

@@ -149,6 +149,9 @@ func (t *thread) apply(e inproc.Entry, data []byte) {
 		switch {
 		case e.Call == unix.SYS_WRITE:
 			t.noteTransfer()
+			if t.keepsOutput(int(e.FD)) {
+				t.keepOutput(data)
+			}
 			return t.applyWrite(d, e.Argument, data) - int64(len(data))
 		case e.Call == unix.SYS_CLOSE:
 			t.closeFD(int(e.FD))

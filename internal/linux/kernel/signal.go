@@ -102,6 +102,9 @@ func (p *process) signal(target *thread, info *tracer.Siginfo) {
 	if s == 0 || p.dead {
 		return
 	}
+	if info.Code == codeUser && int(info.PID) != p.pid {
+		p.signaled |= only(s)
+	}
 	if s == int32(unix.SIGCONT) {
 		if p.discard(stopSignals); p.stopped {
 			p.setStopped(false, s)
