@@ -41,9 +41,28 @@ type pclntab struct {
 	count int
 }
 
-// GoSection returns the section with a Go program's line table, or nil.
-func GoSection(image *elf.File) *elf.Section {
-	return cmp.Or(image.Section(".gopclntab"), image.Section(".data.rel.ro.gopclntab"))
+// GoLineTable returns a Go program's line table and its link address. Other data may follow the table.
+func GoLineTable(image *elf.File) (data []byte, address uint64, err error) {
+	for _, section := range image.Sections {
+		// Before Go 1.26, an external linker merges the table of a position-independent program into this section.
+		merged := section.Name == ".data.rel.ro"
+		if !merged && !strings.HasSuffix(section.Name, ".gopclntab") {
+			continue
+		}
+		data, err := section.Data()
+		if err != nil {
+			return nil, 0, fmt.Errorf("%w: %w", errDamaged, err)
+		}
+		if !merged {
+			return data, section.Addr, nil
+		}
+		for start := 0; start < len(data); start += 8 {
+			if _, err := parsePclntab(data[start:]); err == nil {
+				return data[start:], section.Addr + uint64(start), nil
+			}
+		}
+	}
+	return nil, 0, ErrUnknownGo
 }
 
 func parsePclntab(data []byte) (*pclntab, error) {
@@ -141,14 +160,14 @@ type goReader struct {
 }
 
 func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
-	section, text := GoSection(image), image.Section(".text")
+	text := image.Section(".text")
 	info, err := buildinfo.Read(file)
-	if section == nil || text == nil || err != nil {
+	if text == nil || err != nil {
 		return ErrUnknownGo
 	}
-	data, err := section.Data()
+	data, tableAddress, err := GoLineTable(image)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errDamaged, err)
+		return err
 	}
 	var buffer bytes.Buffer
 	err = t.addGo(data, info, m, func(address, size uint64) []byte {
@@ -160,7 +179,7 @@ func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
 		return buffer.Bytes()
 	})
 	if module := cmp.Or(image.Section(".go.module"), image.Section(".noptrdata")); err == nil && module != nil {
-		t.stacks.address, t.stacks.module = section.Addr, module.SectionHeader
+		t.stacks.address, t.stacks.module = tableAddress, module.SectionHeader
 	}
 	if variables := image.Section(".bss"); err == nil && variables != nil {
 		t.stacks.variables = variables.SectionHeader

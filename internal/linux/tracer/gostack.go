@@ -68,12 +68,9 @@ func isGoRuntime(function string) bool {
 
 // goTable decodes a Go program's table of functions. It returns nil if there is none, or if it lacks the needed name.
 func goTable(image *elf.File, needed string) *gosym.Table {
-	section, text := source.GoSection(image), image.Section(".text")
-	if section == nil || text == nil {
-		return nil
-	}
-	data, err := section.Data()
-	if err != nil || !bytes.Contains(data, []byte(needed)) {
+	text := image.Section(".text")
+	data, _, err := source.GoLineTable(image)
+	if err != nil || text == nil || !bytes.Contains(data, []byte(needed)) {
 		return nil
 	}
 	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
