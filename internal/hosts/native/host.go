@@ -102,6 +102,7 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
 		Consulted: programs.consult, Busy: h.busy, Unrecognized: h.Warn, Observer: h.observer(),
+		LocksMissed: func(err error) { h.simulation.locksMissed = err },
 	}
 	h.Title, h.meter = cmp.Or(h.Title, h.String()), programs.Meter
 	env := kernelEnv{h.Env, h}
@@ -263,6 +264,9 @@ func (s *simulation) Warnings() []string {
 	}
 	return all
 }
+
+// LocksMissed returns the reason why the run could not watch the locks of a program, or nil.
+func (s *simulation) LocksMissed() error { return s.locksMissed }
 
 // Abort ends the run with an error instead of a violation.
 func (h *Host) Abort(err error) {

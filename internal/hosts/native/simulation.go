@@ -43,6 +43,8 @@ type simulation struct {
 	// warnings holds those of each node's boots, and under [raftdef.None] those of the services.
 	warnings   map[raftdef.NodeID][]string
 	assertions assertion.Ledger
+	// locksMissed is the latest error of [kernel.Config.LocksMissed].
+	locksMissed error
 }
 
 // The work that a node may do without requests from clients. RabbitMQ makes about 730,000 calls to start.

@@ -3,6 +3,8 @@
 package kernel
 
 import (
+	"fmt"
+	"path"
 	"time"
 
 	"raftsim/internal/linux/source"
@@ -38,8 +40,12 @@ func (t *thread) trapLocks() error {
 	}
 	defer func() { t.host.fail(t.exe.Release()) }()
 	file, err := executableFile(t.exe)
-	if err == nil {
-		t.tracee.WatchLocks(file, t.host.decideLock)
+	if err != nil {
+		return err
 	}
-	return err
+	err = t.tracee.WatchLocks(file, t.host.decideLock)
+	if notify := t.host.config.LocksMissed; err != nil && notify != nil {
+		notify(fmt.Errorf("cannot find the locks of %s: %w", path.Base(t.exePath), err))
+	}
+	return nil
 }

@@ -30,6 +30,7 @@ func TestStallBetweenCriticalSections(t *testing.T) {
 		"static c":       {build: "gcc -O2 -pthread -static", file: "race.c"},
 		"rust":           {build: "rustc -O", file: "race.rs"},
 		"stripped go":    {build: "go build -ldflags=-s", file: "race.go"},
+		"go pie":         {build: "go build -buildmode=pie", file: "race.go"},
 		"go rwmutex":     {build: "go build", file: "race.go", args: []string{"rw"}},
 		"go locker":      {build: "go build", file: "locker.go", args: []string{"plain"}},
 		"go read locker": {build: "go build", file: "locker.go", args: []string{"read"}},
@@ -46,13 +47,16 @@ func TestStallBetweenCriticalSections(t *testing.T) {
 				require.NoError(t, os.Rename(program, library))
 				build(t, "gcc", "-o", program, library)
 			}
+			if name == "go pie" { // as an external linker leaves it before Go 1.26
+				build(t, "objcopy", "--rename-section", ".gopclntab=.data.rel.ro", program)
+			}
 			if c.file == "locker.go" {
 				code, err := os.ReadFile(program)
 				require.NoError(t, err)
 				require.False(t, bytes.Contains(code, []byte("\x00time.Sleep\x00")), "it must not link time.Sleep")
 			}
 			run := func(decide func(source.Lock) time.Duration) (string, uint64) {
-				n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{})
+				n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{LocksMissed: func(err error) { t.Error(err) }})
 				n.observed = true
 				n.WatchLocks(decide)
 				return n.run(append([]string{program}, c.args...)...), n.Digest()

@@ -43,12 +43,11 @@ func (g goCode) windowsOf(f *gosym.Func) (sites []lockSite) {
 			add(windowCall, source.AfterUnlock, address, name)
 		case strings.HasSuffix(name, "."+source.SendMarker):
 			add(windowCall, source.BeforeSend, address, name)
-		case name == "sync.(*Mutex).unlockSlow", name == "internal/sync.(*Mutex).unlockSlow":
+		case isMutexMethod(name, unlockSlowName):
 			slowCall, unlockSlow = address, name
 		}
 	}
-	adds := func(inst x86asm.Inst) bool { return inst.Op == x86asm.XADD }
-	for _, path := range g.fastPaths(f, adds, slowCall) {
+	for _, path := range g.fastPaths(f, addsToLockWord, slowCall) {
 		add(windowBranch, source.AfterUnlock, path.branch, unlockSlow)
 	}
 	return sites

@@ -11,6 +11,8 @@ const (
 	Liveness    = "liveness"
 	Recovery    = "recovery"
 	Replication = "replication"
+	// ThreadRaces is missed by a run that could not find the locks at which it was to stall threads.
+	ThreadRaces = "thread races"
 	// WorkingCluster is missed by a run whose cluster has not worked, although no check has failed.
 	WorkingCluster = "a working cluster"
 )
