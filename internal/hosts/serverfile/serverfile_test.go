@@ -84,7 +84,7 @@ func TestParseErrors(t *testing.T) {
 		{"name: mystore", "name:\u00a0mystore", ":1:6: YAML: a no-break space"},
 		{"  leader:", " \u00a0leader:", ":9:2: YAML: a no-break space"},
 		{"  http:", "  reads: local\n  http:", `:5:10: unknown kind of reads "local"`},
-		{"    read:", "  guess: false\n  reads: stale\n#", "reads needs a client with a read"},
+		{"    read:", "  guess: false\n  reads: leader\n#", "reads needs a client with a read"},
 		{"missing: 404", `value: "{value}"`, "placeholder {value} is not available here"},
 		{`"{peers}"`, `"-p={peers|args}"`, "{peers|args} must be a whole argument"},
 		{"log:", "wire: {fields: {term: {field: t, is: 1}}}\nlog:", ":8:23: term takes a name or a path"},
