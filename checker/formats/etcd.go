@@ -36,7 +36,7 @@ const (
 )
 
 // ReadEtcdReport reads the client-N/operations.json files of one report of etcd's robustness tests, and checks the
-// client-N/watch.json files of the same report. The memory limit works as in [ReadWithin].
+// client-N/watch.json files of the same report. The memory limit works as in [Options].
 func ReadEtcdReport(paths []string, memory uint64) (*History, error) {
 	ops, err := readEtcdFiles[etcdOperation](paths, memory)
 	if err != nil {

@@ -32,14 +32,9 @@ func (e *TransactionError) Error() string {
 // include the line number.
 func Read(in io.Reader) (*History, error) { return ReadWith(in, Options{}) }
 
-// ReadWithin is like [Read], but returns an error once the heap exceeds memory bytes. 0 means no limit.
-func ReadWithin(in io.Reader, memory uint64) (*History, error) {
-	return ReadWith(in, Options{Memory: memory})
-}
-
 // Options configure [ReadWith].
 type Options struct {
-	// Memory is the limit of [ReadWithin].
+	// Memory is the size of the heap, in bytes, beyond which reading fails. 0 means no limit.
 	Memory uint64
 	// LockValue says what the value of a lock operation in Jepsen's formats means. If it is empty, the value is ignored,
 	// and [History.Assumptions] and [History.Ambiguity] report when that affects the verdict.

@@ -179,9 +179,9 @@ func TestAHistoryThatDoesNotFitIsRefused(t *testing.T) {
 		strings.Repeat("{\"client\":1,\"key\":\"x\",\"operation\":\"get\",\"call\":1}\n", 2000),
 		strings.Repeat("{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read}\n", 2000),
 	} {
-		_, err := ReadWithin(strings.NewReader(text), 1)
+		_, err := ReadWith(strings.NewReader(text), Options{Memory: 1})
 		require.ErrorContains(t, err, "the history does not fit in memory")
-		_, err = ReadWithin(strings.NewReader(text), 1<<40)
+		_, err = ReadWith(strings.NewReader(text), Options{Memory: 1 << 40})
 		require.NoError(t, err)
 	}
 }
