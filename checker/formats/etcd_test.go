@@ -69,7 +69,7 @@ func TestReportsOfEtcd(t *testing.T) {
 			h, err := Read(strings.NewReader(c.text))
 			require.NoError(t, err)
 			require.Equal(t, "etcd robustness report", h.Format)
-			out, _ := h.Check(0)
+			out := h.Check(0)
 			require.Equal(t, c.want, out.Verdict, "%v of %+v", out, h.Operations())
 		})
 	}

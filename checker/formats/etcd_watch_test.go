@@ -119,7 +119,7 @@ func TestLocksAndRevisionsAreExplainedInTheirOwnTerms(t *testing.T) {
 	} {
 		h, err := Read(strings.NewReader(text))
 		require.NoError(t, err)
-		out, _ := h.Check(0)
+		out := h.Check(0)
 		require.Equal(t, want, out.String())
 	}
 }

@@ -82,7 +82,7 @@ func TestFormatsAreToldByTheirContent(t *testing.T) {
 				h, err := Read(strings.NewReader(as))
 				require.NoError(t, err)
 				require.Equal(t, c.format, h.Format)
-				out, _ := h.Check(0)
+				out := h.Check(0)
 				require.Equal(t, c.want, out.Verdict, "%v", out)
 			}
 		})
@@ -168,7 +168,7 @@ func FuzzRead(f *testing.F) {
 			require.NotEmpty(t, err.Error())
 			return
 		}
-		out, _ := h.Check(1000)
+		out := h.Check(1000)
 		require.Empty(t, out.Fault)
 	})
 }

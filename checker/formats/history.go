@@ -13,9 +13,9 @@ type History struct {
 	*checker.History
 	// Format is the name of the file format.
 	Format string
-	// Initial lists the initial values to try, in the notation of the format; "" means absent. If the list is empty,
-	// keys start absent.
-	Initial []string
+	// Initial is the initial value of every key, in the notation of the format; "" means absent. If it is nil, keys start
+	// absent, and [History.Assumptions] reports a violation that depends on that.
+	Initial *string
 	// Recorded reports whether the history was recorded by a tool other than raftsim.
 	Recorded bool
 	// Completed is the number of operations that succeeded. If it is 0, a pass means nothing.
@@ -50,31 +50,14 @@ func (h *History) note(n int, noun, text string) {
 	}
 }
 
-// Check checks the history with each initial value in turn, and returns the first with which it is linearizable.
-// Failing that, it prefers an inconclusive outcome, and then the latest violation.
-func (h *History) Check(budget int) (out checker.Outcome, initial string) {
-	if len(h.Initial) == 0 {
-		return h.check("", budget), ""
+// Check checks whether the history is linearizable.
+func (h *History) Check(budget int) checker.Outcome {
+	initial := ""
+	if h.Initial != nil {
+		initial = h.encode(*h.Initial)
+		h.Begin(initial)
 	}
-	for i, v := range h.Initial {
-		h.Begin(h.encode(v))
-		found := h.check(h.encode(v), budget)
-		if found.Verdict == checker.VerdictLinearizable {
-			return found, v
-		}
-		if i == 0 || out.Verdict == checker.VerdictNotLinearizable && getsFurther(found, out) {
-			out, initial = found, v
-		}
-	}
-	h.Begin(h.encode(initial))
-	return out, initial
-}
-
-func getsFurther(a, b checker.Outcome) bool {
-	if a.Culprit() != nil && b.Culprit() != nil {
-		return a.Culprit().Operation.Return > b.Culprit().Operation.Return
-	}
-	return a.Verdict == checker.VerdictInconclusive || a.To > b.To
+	return h.check(initial, budget)
 }
 
 // check checks every view of the history. initial is the encoded value with which it begins.
@@ -105,20 +88,17 @@ func (h *History) encode(initial string) string {
 	})
 }
 
-// Assumptions takes the results of [History.Check] and describes each choice that the file leaves open and that the
-// verdict depends on. If Initial has exactly one element, the initial value is not open.
-func (h *History) Assumptions(out checker.Outcome, initial string, budget int) (assumptions []string) {
-	open := h.codec != nil && h.codec.data == registers && len(h.Initial) != 1
-	if open && initial != "" && out.Verdict != checker.VerdictNotLinearizable {
-		assumptions = append(assumptions, fmt.Sprintf("the initial value is %s; set it with --initial", initial))
-	}
+// Assumptions takes the outcome of [History.Check] and describes each choice that the file leaves open and that the
+// verdict depends on.
+func (h *History) Assumptions(out checker.Outcome, budget int) (assumptions []string) {
+	open := h.codec != nil && h.codec.data == registers && h.Initial == nil
 	if c := out.Culprit(); open && c != nil && !strings.HasPrefix(c.Operation.Result.Value, versionMark) {
 		h.Begin(c.Operation.Result.Value)
 		if h.check(c.Operation.Result.Value, budget).Verdict == checker.VerdictLinearizable {
 			assumptions = append(assumptions, fmt.Sprintf("the initial value is %s; passes with --initial %s",
-				h.codec.format(h.encode(initial)), shellWord(c.Value)))
+				h.codec.format(""), shellWord(c.Value)))
 		}
-		h.Begin(h.encode(initial))
+		h.Begin("")
 	}
 	return append(assumptions, h.openChoices(out, budget)...)
 }

@@ -21,7 +21,7 @@ func TestCASWithKeyFirst(t *testing.T) {
 	} {
 		h, err := Read(strings.NewReader(write + do("cas", cas, cas) + read))
 		require.NoError(t, err)
-		out, _ := h.Check(0)
+		out := h.Check(0)
 		require.Equal(t, want, out.Verdict, cas)
 	}
 

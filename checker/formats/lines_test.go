@@ -27,7 +27,7 @@ func outcomeOf(t *testing.T, text string) string {
 	t.Helper()
 	h, err := Read(strings.NewReader(text))
 	require.NoError(t, err, text)
-	out, _ := h.Check(1000)
+	out := h.Check(1000)
 	return h.Format + ": " + out.String()
 }
 

@@ -19,10 +19,10 @@ func summary(text string, initial ...string) string {
 		return "empty"
 	}
 	if initial != nil {
-		h.Initial = initial
+		h.Initial = &initial[0]
 	}
-	out, used := h.Check(0)
-	return strings.Join(append(append([]string{out.String()}, h.Assumptions(out, used, 0)...), h.Notes...), " | ")
+	out := h.Check(0)
+	return strings.Join(append(append([]string{out.String()}, h.Assumptions(out, 0)...), h.Notes...), " | ")
 }
 
 func TestRegressionFiles(t *testing.T) {
@@ -58,7 +58,7 @@ func TestJepsenSemantics(t *testing.T) {
 		{write("[1 2]") + read("(1 2)"), `^linearizable$`},
 		{write("{1 2}") + read("{2 1}"), `expected {1 2}$`},
 		{read(`""`), `expected nil \| .* --initial '""'$`},
-		{read("0"), `^linearizable \| the initial value is 0`},
+		{read("0"), `read 0 .* expected nil \| the initial value is nil; passes with --initial 0$`},
 		{read("nil") + write("1"), `^linearizable$`},
 		{write("1") + read("nil"), `^client 1 read nil \(line 2\), expected 1`},
 		{"[0 :invoke :delete] [0 :ok :delete]" + write("1") + read("nil"), `^client 1 read nil`},

@@ -40,7 +40,7 @@ func TestReadPorcupineOperations(t *testing.T) {
 		require.NoError(t, err)
 		h, err := formats.Read(strings.NewReader(string(text)))
 		require.NoError(t, err)
-		out, _ := h.Check(0)
+		out := h.Check(0)
 		require.Equal(t, c.want, out.Verdict, c)
 	}
 }
@@ -69,7 +69,7 @@ func FuzzReadPorcupine(f *testing.F) {
 	f.Add("[" + porcupinePut + `,{"Input":{"Op":"get","Key":"a"},"ClientId":0,"Call":2,"Return":2}]`)
 	f.Fuzz(func(t *testing.T, text string) {
 		if h, err := formats.Read(strings.NewReader(text)); err == nil {
-			out, _ := h.Check(1000)
+			out := h.Check(1000)
 			require.Empty(t, out.Fault)
 		}
 	})

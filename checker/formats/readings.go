@@ -39,11 +39,8 @@ func (h *History) assume(when scope, format string, args ...any) {
 
 // checkAlternative checks another reading, with the caller's initial value if there is one.
 func (h *History) checkAlternative(other *History, budget int) checker.Outcome {
-	if len(h.Initial) == 1 {
-		other.Initial = h.Initial
-	}
-	out, _ := other.Check(budget)
-	return out
+	other.Initial = h.Initial
+	return other.Check(budget)
 }
 
 // openChoices describes the alternatives and premises on which an outcome depends.

@@ -16,7 +16,7 @@ func requireVerdict(t *testing.T, want checker.Verdict, format, text string, nam
 	h, err := Read(strings.NewReader(text))
 	require.NoError(t, err, "%v\n%s", name, text)
 	require.Equal(t, format, h.Format)
-	out, _ := h.Check(0)
+	out := h.Check(0)
 	require.Equal(t, want, out.Verdict, "%v: %v\n%s", name, out, text)
 	return out
 }

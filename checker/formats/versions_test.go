@@ -167,7 +167,7 @@ func hasOrder(ops []*modelOp, version, value int) bool {
 func checkText(t *testing.T, text string, budget int) checker.Outcome {
 	h, err := Read(strings.NewReader(text))
 	require.NoError(t, err)
-	out, _ := h.Check(budget)
+	out := h.Check(budget)
 	return out
 }
 

@@ -192,12 +192,13 @@ good/b.txt  pass
 	require.Contains(t, got.err, "--picture needs exactly one history, found 2")
 }
 
-// A register that is nowhere said to begin with a value may begin with 0, and that is told.
+// Returning 0 for an absent key is a bug, unless the user says that keys start at 0.
 func TestCheckInitial(t *testing.T) {
 	const read = "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 0}\n"
 	got := raftsimReading(t, read, "check", "-")
-	require.Zero(t, got.code)
-	require.Contains(t, got.out, "-  pass (assuming that the initial value is 0; set it with --initial)\n")
+	require.Equal(t, 1, got.code)
+	require.Contains(t, got.out, "the initial value is nil; passes with --initial 0")
+	require.Zero(t, raftsimReading(t, read, "check", "-", "--initial", "0").code)
 	require.Equal(t, 1, raftsimReading(t, read, "check", "-", "--initial", "").code)
 	require.Equal(t, 1, raftsimReading(t, read, "check", "-", "--initial", "7").code)
 }
@@ -219,12 +220,12 @@ func TestCheckReportOfEtcd(t *testing.T) {
 
 func TestCheckDoesNotPassWhatItDidNotCheck(t *testing.T) {
 	inFolder(t, map[string]string{
-		"runs/history.edn":  "[0 :invoke :read] [0 :ok :read 0]",
+		"runs/history.edn":  "[0 :invoke :read] [0 :ok :read nil]",
 		"runs/timeouts.edn": "[0 :invoke :write 1] [0 :info :write 1]",
 	})
 	got := raftsim(t, "check", "runs", "--json")
 	require.Equal(t, 4, got.code)
-	require.Contains(t, got.out, `"assumptions":["the initial value is 0;`)
+	require.Contains(t, got.out, `"verdict":"pass"`)
 	require.Contains(t, got.out, `"verdict":"empty"`)
 }
 
