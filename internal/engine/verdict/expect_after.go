@@ -71,7 +71,7 @@ func (x *expectations) completed(e *relative) bool {
 // nextInstant returns the time up to which the run may advance before [expectations.startRelative] is due.
 func (x *expectations) nextInstant() time.Duration {
 	step := longestStep
-	if x.r.opts.Advance != nil { // external processes add events at any time
+	if x.r.external() { // external processes add events at any time
 		step = time.Millisecond
 	}
 	now := x.r.Now()

@@ -22,5 +22,6 @@ func TestWatchdogDoesNotChangeARun(t *testing.T) {
 		want, got := f.Run(1, scenarios.Options{}), f.Run(1, watched)
 		require.Equal(t, want.Fingerprint, got.Fingerprint, path)
 		require.Equal(t, want.Interruption, got.Interruption, path)
+		require.Equal(t, want.Obligations, got.Obligations, path)
 	}
 }
