@@ -149,7 +149,8 @@ var causes = map[string]string{
 	"linearizability/wrong-result": "Apply or the model is wrong, or the model's Step modifies its state.",
 	"replicas-identical/different-after-restore": "Snapshot omits a field, such as an unexported one in JSON, or " +
 		"Restore merges into the old state. If equal states have different snapshots, add a Digest method.",
-	"replicas-identical/different-machine": "Snapshot changes the state, or the machines share memory.",
+	"replicas-identical/different-machine":    "Snapshot changes the state, or the machines share memory.",
+	"replicas-identical/snapshot-overwritten": "Snapshot returns a buffer that it reuses, or the state itself.",
 	"replicas-identical/query-changes-state": "ReadOnly selects a command that writes, or a query deletes expired " +
 		"items, creates a missing one, or updates a counter that the snapshot includes.",
 

@@ -263,14 +263,46 @@ func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
 func TestCorrectHabitsPass(t *testing.T) {
 	tier.Require(t, tier.CI)
 	plain := run(t, stormy, sessionApp("").Subject(), 1)
-	for _, traits := range []string{"", "gob", "gzip", "dated", "own-order", "reuses", "large"} {
+	for _, traits := range []string{"", "gob", "gzip", "dated", "own-order", "large"} {
 		r := run(t, stormy, sessionApp(traits).Subject(), 1)
 		require.Equal(t, scenarios.Pass, r.Verdict, "%s: %s", traits, r.Line())
 		require.Equal(t, plain.Fingerprint, r.Fingerprint, "a snapshot's encoding affects no event")
 		require.NotContains(t, r.Exemptions, "unstable-snapshots", traits)
 		require.Contains(t, r.Exemptions, "no-model")
 		require.Greater(t, min(r.Machine.Commands, r.Machine.Queries, r.Machine.States, r.Machine.Restores), uint64(1))
-		require.Equal(t, traits == "reuses", strings.Contains(fmt.Sprint(r.Warnings), "return a copy"), traits)
+	}
+}
+
+// tally keeps its state in the bytes from which it was restored, and returns a snapshot through a function.
+type tally struct {
+	state    []byte
+	snapshot func([]byte) []byte
+}
+
+func (m *tally) Apply(int) int {
+	m.state[0]++
+	return int(m.state[0])
+}
+
+func (m *tally) Snapshot() ([]byte, error) { return m.snapshot(m.state), nil }
+
+func (m *tally) Restore(data []byte) error {
+	m.state = data
+	return nil
+}
+
+func TestSnapshotMustNotChangeAfterwards(t *testing.T) {
+	tallyWith := func(snapshot func([]byte) []byte) *subject.Subject {
+		return subject.Application[int, int]{
+			Name: "tally", New: func() subject.StateMachine[int, int] { return &tally{[]byte{0}, snapshot} },
+			Generate: func(subject.Turn[int]) int { return 0 },
+		}.Subject()
+	}
+	hasCode("")(t, run(t, faultFree, tallyWith(bytes.Clone), 1))
+	for _, under := range []*subject.Subject{sessionApp("reuses").Subject(), tallyWith(slices.Clip)} {
+		r := run(t, faultFree, under, 1)
+		hasCode("snapshot-overwritten")(t, r)
+		require.Contains(t, r.Fields.Steps, "apply")
 	}
 }
 

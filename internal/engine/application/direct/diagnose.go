@@ -112,6 +112,8 @@ func (t *Tester) Finding(f *Failure) observe.Finding {
 		kind = failure.Panic
 	case failed:
 		kind = failure.Halt
+	case overwritten:
+		kind = failure.SnapshotOverwritten
 	case differs:
 		kind, found.Fields.Text = f.cause()
 		found.Detail = kind.Message(found.Fields)

@@ -26,7 +26,7 @@ func (x *trial) persist() {
 	x.prepared = nil
 	data, err := p.persist()
 	must("PrepareSnapshot", err)
-	if text := x.compareSnapshots(data, p.immediate); text != "" {
+	if text := x.compareSnapshots(x.keep(data), p.immediate); text != "" {
 		text = "a machine " + text + "; PrepareSnapshot has not kept the state at the time of its call"
 		panic(&Failure{Text: text, ofState: true})
 	}
