@@ -42,6 +42,7 @@ import "embed"
 //go:embed started-before-it-joins.yaml
 //go:embed swapped-node.yaml
 //go:embed thin-line.yaml
+//go:embed two-changes.yaml
 //go:embed undisturbed-leader.yaml
 //go:embed wiped-node.yaml
 //go:embed bench/chaos-5-full.yaml

@@ -417,7 +417,7 @@ func TestAPromiseAfterItsObservationIsJudgedAtOnce(t *testing.T) {
 
 func TestWaivedPromiseHidesNoLaterOne(t *testing.T) {
 	w := newCluster(t, 3, "durable-promises")
-	waiver := "durable-promises/" + failure.AckNotSynced.Code
+	waiver := "durable-promises/" + failure.OwnVoteNotSynced.Code
 	require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{waiver}}, nil))
 	n := w.nodes
 	n[1].leads(1)
@@ -425,10 +425,10 @@ func TestWaivedPromiseHidesNoLaterOne(t *testing.T) {
 	n[2].follows(1)
 	n[2].writes(1, 1)
 	require.Empty(t, w.c.BrokenWaiver())
-	n[2].promises(EntryPromise, n[1], 1, 1)
+	n[2].promises(VotePromise, n[2], 1, 0)
 	require.Nil(t, w.c.Violation())
 	require.Equal(t, waiver, w.c.BrokenWaiver())
-	n[2].promises(VotePromise, n[3], 1, 0)
+	n[2].promises(EntryPromise, n[1], 1, 1)
 	require.NotNil(t, w.c.Violation())
-	require.Equal(t, failure.VoteNotSynced.Code, w.c.Violation().Code)
+	require.Equal(t, failure.AckNotSynced.Code, w.c.Violation().Code)
 }

@@ -477,18 +477,53 @@ func TestAnswersOfANameAreOfOneNodeEach(t *testing.T) {
 	}.run(t, "refinement")
 }
 
+// A leader that skips its no-op may read at the end of the log with which it was elected, and at nothing less.
+func TestWaivedFirstCommitHidesNoStaleRead(t *testing.T) {
+	for _, c := range []struct {
+		applies, confirms bool
+		code              string
+	}{{true, true, ""}, {true, false, "read-unconfirmed"}, {false, true, "leader-read-before-apply"}} {
+		w := newCluster(t, 5, "refinement")
+		require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{"refinement/read-before-first-commit"}}, nil))
+		n := w.nodes
+		applied(n)
+		n[2].takes(1, 0, 0, true)
+		heartbeat := n[2].tells(2, 1, 1, 0)
+		heartbeat.Append.Round = 1
+		if c.applies {
+			n[2].gets(n[1].tells(1, 1, 1, 1), 0, func(o *Observation) { o.Commit = 1 })
+			n[2].applies(1)
+		}
+		leadsNext(n)
+		n[2].isAsked(1)
+		n[2].sends(n[3], heartbeat)
+		if c.confirms {
+			n[2].hearsOf(n[3].answers(2, 1))
+			n[2].hearsOf(n[4].answers(2, 1))
+		}
+		n[2].happens(0, n[2].serves(1))
+		if c.code == "" {
+			require.Nil(t, w.c.Violation())
+		} else {
+			require.NotNil(t, w.c.Violation(), c.code)
+			require.Equal(t, c.code, w.c.Violation().Code)
+		}
+	}
+}
+
 func TestWaivedReadIsNotCheckedAgain(t *testing.T) {
 	w := newCluster(t, 5, "refinement")
-	require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{"refinement/read-without-index"}}, nil))
+	require.NoError(t, w.c.Declare(raftdef.Variant{Waive: []string{"refinement/read-unconfirmed"}}, nil))
 	n := w.nodes
 	applied(n)
-	n[2].takes(1, 0, 0, true)
-	n[2].isAsked(1)
-	n[2].happens(0, n[2].serves(1))
+	n[1].isAsked(1)
+	n[1].happens(0, n[1].serves(1))
 	leadsNext(n)
-	n[2].sends(n[3], n[2].tells(2, 1, 1, 0))
+	n[1].gets(n[2].tells(2, 1, 1, 0), 0, func(o *Observation) {
+		o.Role, o.Term, o.Vote = raftdef.Follower, 2, raftdef.None
+	})
 	require.Nil(t, w.c.Violation())
-	n[2].isAsked(2)
-	n[2].happens(0, n[2].serves(2))
-	require.Equal(t, "read-before-first-commit", w.c.Violation().Code)
+	n[1].isAsked(2)
+	n[1].happens(0, n[1].serves(2))
+	require.Equal(t, "read-without-index", w.c.Violation().Code)
 }

@@ -19,8 +19,8 @@ type declaration struct {
 }
 
 // Declare adapts the checks to a variant's Quorums, CommitMessages and Waive. Call it before the first observation. It
-// fails if the quorums do not intersect with these knobs. Waivers of the five safety properties, and of lost or
-// changed committed entries, have no effect.
+// fails if the quorums do not intersect with these knobs. Waivers of the five safety properties, and of the other
+// clauses that guard committed data, have no effect.
 func (c *Checker) Declare(v raftdef.Variant, knobs raftdef.KnobValues) (err error) {
 	d := declaration{commitMessages: v.CommitMessages}
 	for _, clause := range v.Waive {

@@ -48,6 +48,7 @@ var proofs = map[string]string{
 	"started-before-it-joins": "stranger-stands-for-election",
 	"swapped-node":            "swap-in-parts",
 	"thin-line":               "window-ignored",
+	"two-changes":             "change-before-term-entry",
 	"undisturbed-leader":      "stands-without-asking",
 	"wiped-node":              "wiped-node-keeps-its-name",
 }

@@ -85,7 +85,8 @@ func validateWaiver(clause string) error {
 	case failure.Lookup(check, code) == nil:
 		return fmt.Errorf("it waives %q, which is not one clause; write check/code, as the failure names it", clause)
 	case !failure.Waivable(check, code):
-		return fmt.Errorf("it cannot waive %q, which shows lost or changed committed data; fix that failure", clause)
+		return fmt.Errorf("it cannot waive %q, without which lost data or stale reads would pass; fix that failure",
+			clause)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package variant_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -73,8 +74,9 @@ func TestMistakesAreRefused(t *testing.T) {
 		{raftdef.Variant{Waive: []string{"election-safety/two-leaders"}}, "", "cannot waive"},
 		{raftdef.Variant{Waive: []string{"progress/no-campaign"}}, "", "cannot waive"},
 		{raftdef.Variant{Waive: []string{"refinement"}}, "", "not one clause"},
-		{raftdef.Variant{Waive: []string{"committed-entries/conflicting-commit"}}, "", "lost or changed"},
-		{raftdef.Variant{Waive: []string{"committed-entries/lost-in-restart"}}, "", "lost or changed"},
+		{raftdef.Variant{Waive: []string{"committed-entries/conflicting-commit"}}, "", "cannot waive"},
+		{raftdef.Variant{Waive: []string{"committed-entries/change-too-early"}}, "", "cannot waive"},
+		{raftdef.Variant{Waive: []string{"configuration-changes/change-before-first-commit"}}, "", "lost data"},
 	} {
 		declare(t, c.Variant)
 		r := parse(t, c.keys).Run(1, scenarios.Options{})
@@ -143,23 +145,45 @@ func TestChecksCountTheDeclaredQuorums(t *testing.T) {
 }
 
 func TestWaiverCoversOneClause(t *testing.T) {
-	v := raftdef.Variant{Quorums: ofFour(3, 4), Timers: func(core any, t raftdef.Timeouts) raftdef.Timeouts {
+	v := raftdef.Variant{Timers: func(core any, t raftdef.Timeouts) raftdef.Timeouts {
 		if core.(*raft.Core).Role() == raft.Leader {
 			t.Heartbeat /= 10
+		} else {
+			t.ElectionMin, t.ElectionMax = t.ElectionMin/10, t.ElectionMax/10
 		}
 		return t
 	}}
-	for _, next := range []string{
-		"committed-entries/no-majority", "refinement/commit-without-majority", "promises/heartbeat-late", "",
-	} {
+	for _, next := range []string{"promises/election-late", "promises/heartbeat-late", ""} {
 		declare(t, v)
-		r := parse(t, threeOfFour).Run(1, scenarios.Options{})
+		r := parse(t, "").Run(1, scenarios.Options{})
 		require.Equal(t, next, r.ID)
 		for _, clause := range v.Waive {
 			require.Contains(t, r.NotJudged, clause+": the variant waives it")
 		}
 		v.Waive = append(v.Waive, next)
 	}
+}
+
+func TestWaiverIsAdvisedOnlyForASafeDesign(t *testing.T) {
+	declare(t, raftdef.Variant{})
+	advised := 0
+	for _, k := range failure.Kinds() {
+		if !slices.Contains(failure.WaivableChecks, k.Check) {
+			continue
+		}
+		r := parse(t, "").Run(1, scenarios.Options{Script: func(r *scenarios.Run) {
+			r.Watch().Fail(k, failure.Fields{Node: 1, Peer: 2})
+		}})
+		design := failure.SafeDesign(k)
+		if design == "" {
+			require.NotContains(t, r.Fields.ByDesign, "Waive", k.Code)
+			continue
+		}
+		advised++
+		require.Contains(t, r.Fields.ByDesign, fmt.Sprintf("if %s, add %q to Waive", design, r.ID))
+		require.NoError(t, variant.Validate(&raftdef.Variant{Name: "advised", Waive: []string{r.ID}}))
+	}
+	require.NotZero(t, advised)
 }
 
 func TestKnownFailureNamesTheChecksThatItEnds(t *testing.T) {
