@@ -18,6 +18,7 @@ const oneFollowerShort = "leader(s) with CheckQuorum gave way with one follower 
 
 var minorityKeepsLeader = failure.Define(failure.Kind{
 	Check: script.Progress, Code: "minority-keeps-leader", About: failure.Votes,
+	WaivedWith: capability.PromiseCheckQuorum,
 	Rule: "with CheckQuorum, a leader steps down unless more than half of the voters answer it, because its " +
 		"remaining followers refuse all candidates",
 	Detail: "{node} steps down when it is alone, but led term {term} for {duration} with only {text}, and the " +

@@ -69,7 +69,8 @@ var (
 		Summary: "{node} grants no vote until it learns that it is a voter, so no leader can be elected (dissertation §4.1)",
 	})
 	removedLeaderLeads = failure.Define(failure.Kind{
-		Check: script.Progress, Code: "removed-leader-leads", Rule: failure.RuleRemovedLeader,
+		Check: script.Progress, Code: "removed-leader-leads",
+		Rule: failure.RuleRemovedLeader, WaivedWith: capability.PromiseRemovedLeader,
 		Detail:  "{node} still led term {term} {duration} after its own removal was committed; the voters are [{voters}]",
 		Summary: "{node} keeps leading after its removal (dissertation §4.2.2)",
 	})
