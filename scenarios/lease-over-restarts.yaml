@@ -1,6 +1,6 @@
 # A lease is safe only if a majority honors it, even after restarting (Raft dissertation §6.4.1). Leases are not
 # persisted, so a restarted node waits for a full lease duration before it votes. Here the leader is partitioned away,
-# the followers restart, and one of them times out. Clients keep reading from the old leader.
+# the followers restart, and time out early. Clients keep reading from the old leader.
 #
 # Catches: a campaign or election while the old lease may be valid; a read served by the old leader after the new one
 # acknowledged a write.
@@ -33,11 +33,12 @@ timeline:
     timeline:
       - during: 1s..1600ms
         partition: [[leader], rest]
+      - during: 1s..1200ms        # after the restart, their timers fire from 1170 ms on; the lease lasts until 1320 ms
+        timers: {early: 200ms}
+        on: followers
       - during: 1005ms..1020ms
         crash: followers
-      - at: 1060ms                # the lease binds all followers for another 240 ms
-        timeout: follower
-      - at: 1070ms
+      - at: 1170ms
         burst: {requests: 30, within: 100ms}
 
 expect:

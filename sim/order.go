@@ -19,16 +19,22 @@ type order struct {
 	cause     EventID
 	// request is the fault that awaits the process's answer, or nil.
 	request *fault.Fault
+	// around is the argument of [ForceTimer], or nil.
+	around func(fire func())
 }
 
 // FireTimer forces a node's timer to fire at the current time, whether or not it is set. It returns false if the node
 // is down or the timer ID is invalid.
-func (w *World) FireTimer(id raftdef.NodeID, t TimerID) bool {
+func (w *World) FireTimer(id raftdef.NodeID, t TimerID) bool { return ForceTimer(w, id, t, nil) }
+
+// ForceTimer is like [World.FireTimer], for a caller that observes the effect. When the node is able to handle the
+// timer, around is called unless it is nil, and must call fire once.
+func ForceTimer(w *World, id raftdef.NodeID, t TimerID, around func(fire func())) bool {
 	if !w.Up(id) || t >= nodeenv.Timers {
 		return w.reject("timeout", id)
 	}
 	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})
-	return w.order(id, order{kind: EventTimer, timer: t})
+	return w.order(id, order{kind: EventTimer, timer: t, around: around})
 }
 
 // SetTimeouts delivers new timeouts to a process at the current time. They do not survive a crash. It returns false if
@@ -91,7 +97,13 @@ func (w *World) obey(e queued) {
 	o := w.orders.remove(e.ref())
 	if o.kind == EventTimer {
 		n.StopTimer(o.timer)
-		w.fire(n, e.at, o.timer, o.cause, true)
+		timer, cause := o.timer, o.cause
+		fire := func() { w.fire(n, e.at, timer, cause, true) }
+		if o.around == nil {
+			fire()
+		} else {
+			o.around(fire)
+		}
 		return
 	}
 	w.beginOrder(e.at, n, &o)

@@ -26,12 +26,10 @@ clients:
   timeout: 50ms
 
 timeline:
-  - at: 0s
-    timeout: n1                # n1 leads
   - during: 3s..3100ms
-    partition: [n3, rest]
+    partition: [follower, rest]
   - during: 3100ms..8s
-    partition: [n1, rest]
+    partition: [leader, rest]
 
 expect:
   - always: safety

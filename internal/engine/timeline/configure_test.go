@@ -83,3 +83,20 @@ func TestTimeoutCountsOnlyAtANodeThatCanCampaign(t *testing.T) {
 		}
 	}
 }
+
+func TestIgnoredTimeoutIsNoFault(t *testing.T) {
+	const leased = "duration: 3s\ncluster: {check_quorum: true, reads: lease}\n"
+	r := scenariotest.Play(t, leased+"timeline: [{at: 0s, timeout: n3}]", scenarios.Options{})
+	require.Len(t, r.NotExercised, 1)
+	require.Contains(t, r.NotExercised[0], "timeout: the node started no election; under a lease")
+	require.Contains(t, r.Faults, scenarios.Fault{Kind: "timeout", Asked: 1, Refused: 1})
+
+	for _, text := range []string{
+		// The lease has ended by the time that the paused node handles the timeout.
+		leased + "timeline: [{during: 1ms..2s, pause: all}, {at: 2ms, timeout: n3}]",
+		// A second pre-vote changes neither the role nor the term.
+		"duration: 3s\ncluster: {pre_vote: true}\ntimeline: [{at: 0s, timeout: n3}, {at: 1us, timeout: n3}]",
+	} {
+		require.Empty(t, scenariotest.Play(t, text, scenarios.Options{}).NotExercised, text)
+	}
+}
