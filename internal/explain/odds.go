@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -18,12 +19,13 @@ type Odds struct {
 	Futures int
 	// Chances are in the order of their events.
 	Chances []Chance
-	// Certain is the first event after which every continuation fails, or 0 if all fail from the start. Before counts
-	// the failures when branching one event earlier.
+	// Certain is the first event after which every continuation fails, or 0 if all fail from the start.
 	Certain uint64
-	Before  int
-	// What describes that event.
-	What string
+	// Decisive is the event with the largest rise in failures, or 0 if there is none. Before and After count the
+	// failures when branching just before and after it, and What describes it.
+	Decisive      uint64
+	Before, After int
+	What          string
 }
 
 // Chance counts the failing continuations that branch after an event.
@@ -37,9 +39,11 @@ const (
 	evenly = 12
 	// grace is how much longer than the run itself futures may take to fail, in election timeouts: with other draws it may come a little later.
 	grace = 3
+	// maxSplits bounds the search for the largest rise, which would visit every event of a steady slope.
+	maxSplits = 40
 )
 
-// Odds finds when the violation became inevitable, by running continuations from about 20 branch points. told is called
+// Odds finds when the violation became inevitable, by running continuations from about 30 branch points. told is called
 // before each point. The result does not depend on parallel, and is included in later reports. It is nil if there was
 // no violation.
 func (p *Replay) Odds(futures int, parallel Parallel, told func()) *Odds {
@@ -72,16 +76,39 @@ func (p *Replay) Odds(futures int, parallel Parallel, told func()) *Odds {
 		}
 	}
 	o.Certain = high
-	if high > 0 {
-		o.Before = ask(high - 1)
-		o.What = p.recording().Sentence(max(0, p.recording().Place(high)))
-	}
 	for k := range uint64(evenly) {
 		ask(end * k / evenly)
+	}
+	if high > 0 {
+		o.Decisive = largestRise(slices.Sorted(maps.Keys(known)), ask)
+		o.Before, o.After = ask(o.Decisive-1), ask(o.Decisive)
+		o.What = p.recording().Sentence(max(0, p.recording().Place(o.Decisive)))
 	}
 	slices.SortFunc(o.Chances, func(a, b Chance) int { return cmp.Compare(a.Event, b.Event) })
 	p.odds = o
 	return o
+}
+
+// largestRise returns the event after which the failures rise most. points holds two or more events in order. An
+// interval rises at least as much as any event in it, so the one that rises most is split until it is a single event.
+func largestRise(points []uint64, failures func(event uint64) int) uint64 {
+	for splits := 0; ; splits++ {
+		rise := func(i int) int { return failures(points[i]) - failures(points[i-1]) }
+		best := 1
+		for i := 2; i < len(points); i++ {
+			if rise(i) > rise(best) {
+				best = i
+			}
+		}
+		low, high := points[best-1], points[best]
+		if low+1 == high {
+			return high
+		}
+		points = slices.Insert(points, best, low+(high-low)/2)
+		if splits >= maxSplits {
+			points = points[best-1 : best+2]
+		}
+	}
 }
 
 // lastCause is the event by which the violation had happened.
@@ -147,6 +174,6 @@ func (o *Odds) String() string {
 	if o.Certain == 0 {
 		return fmt.Sprintf("the failure does not depend on chance: all %d reruns from the start fail", o.Futures)
 	}
-	return fmt.Sprintf("all %d reruns that branch after event %d fail; %d fail when branching one event earlier. "+
-		"Event %[2]d: %[4]s", o.Futures, o.Certain, o.Before, o.What)
+	return fmt.Sprintf("the odds rise most at event %d: %d of %d reruns fail when branching before it, and %d after "+
+		"it. Event %[1]d: %[5]s", o.Decisive, o.Before, o.Futures, o.After, o.What)
 }

@@ -43,8 +43,9 @@ func TestOdds(t *testing.T) {
 	require.NotZero(t, odds.Certain)
 	require.Less(t, odds.Certain, r.Events)
 	require.Equal(t, 12, odds.Chances[len(odds.Chances)-1].Failed)
-	require.Contains(t, odds.String(), "all 12 reruns that branch after event")
-	require.Less(t, moments, 25)
+	require.Greater(t, odds.After, odds.Before)
+	require.Regexp(t, `^the odds rise most at event \d+: .* forces an election timeout on n1 and n2$`, odds.String())
+	require.Less(t, moments, 40)
 	require.Equal(t, odds, f.Again(&r, scenarios.Options{}).Odds(12, backwards, func() {}))
 }
 

@@ -106,7 +106,7 @@ var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][
 	{"log", "With --log: at_s, node (0 for the scenario) and text of each line."},
 	{"trace", "With --trace: event, at_s, cause, node, from and text of each event."},
 	{"state", "With --at or --event: the nodes, with the state that the subject shows."},
-	{"odds", "With --odds: reruns, certain_event, description and points."},
+	{"odds", "With --odds: reruns, points, certain_event, and the event with the largest rise and its description."},
 	{"recorded", "If a saved seed has lost its failure: that failure and seed, the number of seeds searched, " +
 		"and whether this run has reproduced it."},
 })

@@ -115,6 +115,7 @@ expect: {by: 300ms, leader: elected}
 	require.Equal(t, "violation", record.Verdict)
 	certain := record.Odds.Certain
 	require.Contains(t, got.out, `"odds":{"reruns":50,"certain_event":`+strconv.Itoa(certain)+
+		`,"event":`+strconv.Itoa(certain)+
 		`,"description":"the scenario forces an election timeout on n2 and n3","points":[{"event":0,`)
 	require.Subset(t, record.Odds.Points, []struct{ Event, Failed int }{{certain - 1, 20}, {certain, 50}})
 

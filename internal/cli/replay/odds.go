@@ -18,7 +18,7 @@ const mostFutures = 10_000
 // addOdds gives a command --odds.
 func addOdds(cmd *cobra.Command, o *option.Optional[int]) {
 	option.AddOptional(cmd, o, "odds", "n", option.ReadCount(mostFutures),
-		"find when the failure became inevitable, using n reruns per branch point")
+		"find the event that raised the odds of failing most, using n reruns per branch point")
 }
 
 // findOdds implements --odds. It returns nil if the flag is absent or the run violated nothing.
@@ -42,9 +42,11 @@ func findOdds(s console.Streams, again *scenarios.Replay, reruns option.Optional
 type oddsRecord struct {
 	Reruns int `json:"reruns"`
 	// CertainEvent is the first event after which all reruns fail, or 0 if they fail from the start.
-	CertainEvent uint64      `json:"certain_event"`
-	Description  string      `json:"description,omitempty"`
-	Points       []oddsPoint `json:"points"`
+	CertainEvent uint64 `json:"certain_event"`
+	// Event has the largest rise in failures, and Description is about it.
+	Event       uint64      `json:"event,omitempty"`
+	Description string      `json:"description,omitempty"`
+	Points      []oddsPoint `json:"points"`
 }
 
 // oddsPoint counts the failures among the reruns that branch after an event.
@@ -57,7 +59,7 @@ func newOddsRecord(o *tell.Odds) *oddsRecord {
 	if o == nil {
 		return nil
 	}
-	r := &oddsRecord{Reruns: o.Futures, CertainEvent: o.Certain, Description: o.What}
+	r := &oddsRecord{Reruns: o.Futures, CertainEvent: o.Certain, Event: o.Decisive, Description: o.What}
 	for _, c := range o.Chances {
 		r.Points = append(r.Points, oddsPoint(c))
 	}

@@ -59,7 +59,7 @@ type Page struct {
 	Source string
 	// Steps is the narrative. If it is empty, the report shows elections, faults and the path of one write.
 	Steps []narrative.Step
-	// Odds states when the violation became inevitable, or is "". Chances counts the failures among Futures
+	// Odds names the event that raised the odds most, or is "". Chances counts the failures among Futures
 	// continuations at each branch point.
 	Odds    string
 	Futures int
