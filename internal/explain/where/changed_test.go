@@ -41,7 +41,8 @@ func changedReport(t *testing.T, edits ...goprobe.Lines) *Report {
 	for i, probe := range regexp.MustCompile(`At\((\d+)`).FindAllStringSubmatch(ran, -1) {
 		id, err := strconv.Atoi(probe[1])
 		require.NoError(t, err)
-		span.Words, candidates = append(span.Words, goprobe.Word(id)), append(candidates, candidate{at: int32(i), score: i})
+		span.Words = append(span.Words, goprobe.Word(id))
+		candidates = append(candidates, candidate{at: int32(i), last: int32(i), score: i})
 	}
 	p := &probed{inquiry: &inquiry{finder: &source.Finder{}}}
 	p.dependences = newDependences(newExecution(program, &gotrace.Trace{Spans: []gotrace.Span{span}}, p.finder), nil)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/linux/source"
+	"raftsim/internal/model/variant"
 	"raftsim/internal/util/goprobe"
 	"raftsim/raft/raftdef"
 )
@@ -42,7 +43,9 @@ var weights = [signals]int{
 
 // candidate is a site, with the visit that would be shown for it.
 type candidate struct {
-	at      int32
+	at int32
+	// last is the accused node's last visit before the failure or, without one, the last of any node.
+	last    int32
 	signals [signals]int
 	score   int
 	// routine marks a line, such as a log statement, that is worth showing only beside an edit.
@@ -63,7 +66,7 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 	p.addRarity(all, cited)
 	p.addSlices(all)
 	for site, c := range all {
-		if c.at < 0 {
+		if c.at < 0 || p.declares(site) {
 			continue
 		}
 		s, line := &p.Sites[site], p.syntaxOf(int32(site))
@@ -83,13 +86,21 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 		if line.trivialExit() && !p.isWholeBody(c.at) && !p.endsCase(c.at) { // its condition says more
 			branches := p.branches(c.at)
 			if len(branches) > 0 && int32(site) < p.siteAt(branches[0]).Encloses {
-				found = append(found, candidate{at: branches[0], score: c.score, routine: c.routine})
+				last := all[p.visits[branches[0]].site].last
+				found = append(found, candidate{at: branches[0], last: last, score: c.score, routine: c.routine})
 			}
 			c.routine = true
 		}
 		found = append(found, c)
 	}
 	return found
+}
+
+// declares reports whether a site is in the declaration of the built-in Raft's variant, which every boot reads.
+func (p *probed) declares(site int) bool {
+	f := &p.Functions[p.Sites[site].Function]
+	name, _, _ := strings.Cut(f.Name, ".")
+	return name == "Variant" && strings.HasSuffix(p.Files[f.File].Name, variant.BuiltInFile)
 }
 
 // These returns only pass on the result of a call, or some fields.
@@ -170,7 +181,7 @@ func (p *probed) addRarity(all []candidate, cited []*span) {
 			counts[o], last[o] = counts[o]+1, v.span
 		}
 		if c := &all[v.site]; c.at < 0 || p.spans[v.span].node == accused || p.spanAt(c.at).node != accused {
-			c.at = int32(at)
+			c.at, c.last = int32(at), int32(at)
 		}
 	}
 	few := func(spans int) int { return max(1, 100-100*log2(spans)/log2(len(p.spans)+1)) }
