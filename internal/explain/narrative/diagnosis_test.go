@@ -69,6 +69,20 @@ func TestTriggerIsTheRequestThatWasAnswered(t *testing.T) {
 	require.Equal(t, []Moment{{102, 2 * time.Second, 2}, {105, 5 * time.Second, 2}}, []Moment{d.Trigger, d.Action})
 }
 
+func TestActingNodeOfADisagreementIsAccused(t *testing.T) {
+	accused := func(k *failure.Kind, acting raftdef.NodeID) raftdef.NodeID {
+		f := scripted(nil)
+		f.Events[5].Node = acting
+		v := Violation{Property: k.Check, Code: k.Code, Event: 105, Fields: failure.Fields{Node: 1, Peer: 2}, at: 5}
+		return locate(f.query, v.resolved(), Diagnosis{}).Node
+	}
+	for _, k := range []*failure.Kind{failure.AppliedDifferent, failure.TwoLeaders, failure.EntriesDiffer} {
+		require.EqualValues(t, 1, accused(k, 1), k.Code)
+		require.EqualValues(t, 2, accused(k, 2), k.Code)
+	}
+	require.EqualValues(t, 1, accused(failure.VoteForStaleLog, 2), "its peer has only received the vote")
+}
+
 func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
 	reply := func(from raftdef.NodeID, term raftdef.Term, end raftdef.Index) sent {
 		a := recording.Append{Term: term, End: end}

@@ -62,7 +62,7 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 		whole.addSeries(f, v, d)
 	}
 	if d.Name != "member-command-fails" {
-		x.Repeats = append(x.Repeats, failedCommands(f.query)...)
+		x.Repeats = slices.Concat(x.Repeats, failedCommands(f.query), refusedChanges(f.query))
 	}
 	if !v.brief {
 		x.stall.facts = append(describeProgress(f.query, v, o), p.absences(f.query)...)

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
@@ -24,13 +25,41 @@ func addStepError(f *finder, v *Violation) {
 	}
 }
 
-// noteStepError quotes the error that a core returned for the message of an event, if any.
+// noteStepError quotes the error that a core returned for the message or the request of an event, if any.
 func noteStepError(f *finder, i int) {
+	if reason := recording.RequestError(f.Run, &f.Events[i]); reason != "" {
+		f.note(i, fmt.Sprintf("its reason is %.200q", reason))
+	}
 	for _, l := range recording.StepErrors(f.Run) {
 		if l.Event == i {
 			f.note(i, fmt.Sprintf("%v refuses it with the error %.200q", l.Node, l.Text))
 		}
 	}
+}
+
+// addLastRefusal adds the last request that a node has refused with a reason, if no write has succeeded since then and
+// no step shows such a refusal yet.
+func addLastRefusal(f *finder, v *Violation) {
+	refuses := func(i int) bool { return recording.RequestError(f.Run, &f.Events[i]) != "" }
+	lacksProgress := v.unavailable() || v.is(failure.TooLittleProgress, failure.TooFew)
+	if !lacksProgress || slices.ContainsFunc(f.cited, refuses) {
+		return
+	}
+	for i := f.until(v.At, v.at); i >= 0 && !f.Events[i].Written; i-- {
+		if refuses(i) {
+			f.add(i, itself)
+			return
+		}
+	}
+}
+
+// refusedChanges quotes the nodes' reasons for the changes of members that they have refused to the end.
+func refusedChanges(q query) (lines []string) {
+	for _, c := range recording.RefusedChanges(q.Run) {
+		lines = append(lines, fmt.Sprintf("%v has refused the last request to %s with the error %.200q",
+			c.Node, c.Change, c.Reason))
+	}
+	return lines
 }
 
 // addBusyLeader adds the answer from which on the leader has told every client to retry.
