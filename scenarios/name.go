@@ -13,9 +13,10 @@ import (
 
 // loadName loads the source of a name, and applies its modifiers.
 func loadName(under *subject.Subject, n testname.Name) (File, error) {
+	settings, added := script.SplitAdded(n.Settings)
 	f, err := loadTest(under, n)
 	if err == nil {
-		f, err = f.Set(n.Settings...)
+		f, err = f.Set(settings...)
 	}
 	if err == nil && n.Vary != "" {
 		f, err = f.orCase(under).variations(n.Vary)
@@ -41,7 +42,10 @@ func loadName(under *subject.Subject, n testname.Name) (File, error) {
 	}
 	f.Path = testname.Name{Pin: n.Pin, Source: f.Path, Faults: n.Faults, Knobs: n.Knobs}.String()
 	f.pinned, f.faults, f.knobs = n.Pin, n.Faults, n.Knobs
-	return f, f.checkTraits(under)
+	if err := f.checkTraits(under); err != nil {
+		return f, err
+	}
+	return f.AddEntries(under, added...)
 }
 
 // loadTest loads the source of a name in its shape.

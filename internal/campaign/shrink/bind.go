@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -233,14 +232,4 @@ func nodesOf(a script.Action) (ids []raftdef.NodeID) {
 }
 
 // sortTimeline puts entries into the order in which a file is read.
-func sortTimeline(entries []script.Entry) {
-	slices.SortStableFunc(entries, func(a, b script.Entry) int {
-		if aw, bw := a.Trigger.Kind == script.When, b.Trigger.Kind == script.When; aw != bw {
-			if aw {
-				return 1
-			}
-			return -1
-		}
-		return cmp.Compare(a.Trigger.From, b.Trigger.From)
-	})
-}
+func sortTimeline(entries []script.Entry) { slices.SortStableFunc(entries, script.CompareEntries) }

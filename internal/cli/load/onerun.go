@@ -19,6 +19,7 @@ import (
 	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/clihelp"
@@ -104,7 +105,7 @@ func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string,
 	if err := RequireCheck(f.failure, string(scenarios.Error), failure.CannotCheck.Check); err != nil {
 		return Run{}, err
 	}
-	run, err := f.open(ctx, s, path, m, o)
+	run, err := f.openBranch(ctx, s, path, m, o)
 	if err != nil {
 		return Run{}, err
 	}
@@ -130,6 +131,26 @@ func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string,
 		run.record = nil
 	}
 	return run, nil
+}
+
+// openBranch is like open, and adds the timeline entries at the end of the name. A branch need not show the failure
+// that its source records.
+func (f *Selection) openBranch(
+	ctx context.Context, s console.Streams, path string, m *mutant.Flag, o scenarios.Options,
+) (Run, error) {
+	name := testname.Of(path)
+	settings, added := script.SplitAdded(name.Settings)
+	if added == nil || f.remembered != nil {
+		return f.open(ctx, s, path, m, o)
+	}
+	name.Settings = settings
+	run, err := f.open(ctx, s, name.String(), m, o)
+	if err != nil {
+		return run, err
+	}
+	run.record, run.seeds, run.required = nil, nil, false
+	run.File, err = run.File.AddEntries(s.Subject, added...)
+	return run, err
 }
 
 // open loads the run of the last result, a trace, a results file or a scenario.

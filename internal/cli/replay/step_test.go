@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 const (
@@ -82,4 +84,71 @@ func TestSearchingAStep(t *testing.T) {
 	require.Contains(t, got, "g needs an event number")
 	require.Contains(t, got, stepHelp)
 	require.Len(t, screens, 3, "the last event is as far as it goes")
+}
+
+// splitVote fails unless a node campaigns again before the deadline.
+const splitVote = `
+duration: 1s
+cluster: {nodes: 3, election_timeout: 10s..20s, heartbeat: 50ms}
+network: {latency: 5ms}
+timeline: [{at: 10ms, timeout: all}, {at: 100ms, hold: {from: n2}, for: 1ms}]
+expect: [{by: 300ms, leader: elected}]
+`
+
+func TestBranchingAndGoingBack(t *testing.T) {
+	const commands = "g 1\n/are released\n! timeout: n1\nn\n! timeout: n1\nN\n! crash: n9\n!\nu\nu\nu\n"
+	screens, got := stepped(t, commands, splitVote, "1")
+	require.Len(t, screens, 9)
+	require.NotContains(t, screens[2], "this branch")
+	require.Contains(t, screens[3], "this branch: pass\n")
+	require.Contains(t, screens[4], "n1 has its election timer forced")
+	require.Equal(t, 2, strings.Count(screens[5], "@timeline.new="))
+	require.Equal(t, screens[4], screens[7])
+	require.Equal(t, screens[2], screens[8])
+	for _, message := range []string{"n9", "! needs an action", "this is the original run"} {
+		require.Contains(t, got, message)
+	}
+
+	printed := regexp.MustCompile(`replay: .*replay '(.*)' --seed 1\n`).FindStringSubmatch(screens[3])
+	require.NotNil(t, printed, screens[3])
+	require.Contains(t, printed[1], "@timeline.new={at: 101.000001ms, timeout: n1}")
+	require.Regexp(t, `^pass\n`, stepThrough(t, "", printed[1]))
+}
+
+// stepThrough returns the output of --step for seed 1 of a name.
+func stepThrough(t *testing.T, commands, name string) string {
+	t.Helper()
+	var out strings.Builder
+	cmd := Command(console.Streams{In: strings.NewReader(commands), Out: &out, Err: &out, Still: true},
+		scenarios.Options{})
+	cmd.SetArgs([]string{name, "--step", "--seed", "1"})
+	require.NoError(t, cmd.ExecuteContext(t.Context()))
+	return out.String()
+}
+
+func TestBranchOfAGeneratedSeedOrATrace(t *testing.T) {
+	f, err := scenarios.Load(scenarios.Fuzz)
+	require.NoError(t, err)
+	trace, path := f.TraceHeadOf(1, scenarios.Options{}, console.Source()), filepath.Join(t.TempDir(), "trace.txt")
+	r := f.Run(1, scenarios.Options{Trace: func(e *sim.Event) { trace += scenarios.TraceLine(e) + "\n" }})
+	require.NoError(t, os.WriteFile(path, []byte(trace+scenarios.TraceEnd(&r)+"\n"), 0o600))
+	lastScreen := regexp.MustCompile(`(?s)replay '([^']*)'.*\[\d+ of (\d+)\]`)
+	for _, name := range []string{scenarios.Fuzz, path} {
+		branch := lastScreen.FindStringSubmatch(stepThrough(t, "g 20\n! crash: all, for: 1ms\n", name))
+		require.NotNil(t, branch, name)
+		require.NotEqual(t, strconv.FormatUint(r.Events, 10), branch[2])
+		require.Contains(t, stepThrough(t, "", branch[1]), " of "+branch[2]+"]")
+	}
+}
+
+func TestStepShowsWhatCanHappenNext(t *testing.T) {
+	screens, _ := stepped(t, "g 1\n/receives RequestVote\n", splitVote, "1")
+	_, next, _ := strings.Cut(screens[2], "next timers:\n")
+	require.Regexp(t, `^(  in \S+s: n\d has its election timer fire\n){3}in flight:\n`, next)
+	require.GreaterOrEqual(t, strings.Count(next, " receives "), 5, "one of the six requests has arrived")
+	require.Regexp(t, `: n\d receives RequestVote from n\d \(by #\d+\)\n`, next)
+
+	held := strings.Replace(splitVote, "at: 100ms, hold: {from: n2}, for: 1ms", "during: 0s..1s, hold: {from: n2}", 1)
+	screens, _ = stepped(t, "", held, "1")
+	require.Contains(t, screens[0], "  held back: n1 receives RequestVote from n2")
 }

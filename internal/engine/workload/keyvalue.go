@@ -16,6 +16,8 @@ import (
 type KeyValue struct {
 	Env
 	spec *script.Clients
+	// originalNodes is the result of [script.OriginalNodes].
+	originalNodes int
 	// history is allocated separately, because a run's result keeps it and must not keep the simulation.
 	history *checker.History
 	clients []*client
@@ -59,6 +61,7 @@ type sessionAt struct {
 
 func newKeyValue(env Env) *KeyValue {
 	w := &KeyValue{Env: env, spec: &env.Scenario.Clients, history: new(checker.History)}
+	w.originalNodes = script.OriginalNodes(env.Scenario)
 	w.chosen = make([]sessionAt, 1, 1+w.spec.Count)
 	w.keys, w.seen = make([]string, w.spec.Keys), make([]string, w.spec.Keys)
 	for range w.spec.Count {

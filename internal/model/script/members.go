@@ -47,6 +47,22 @@ func AllNodes(s *Scenario) int {
 	return count
 }
 
+// OriginalNodes is [AllNodes] without the nodes that only added entries name.
+func OriginalNodes(s *Scenario) int {
+	if len(s.Timeline) == 0 || !s.Timeline[len(s.Timeline)-1].Added() {
+		return AllNodes(s)
+	}
+	names := s.Cluster.Nodes
+	for i := range s.Timeline {
+		if j, ok := s.Timeline[i].Action.(Join); ok && !s.Timeline[i].Added() {
+			for _, part := range Parts(j.Nodes) {
+				names = max(names, int(part.Node))
+			}
+		}
+	}
+	return AllNodes(s) - (s.Cluster.Names - names)
+}
+
 func (r *reader) findJoinersIn(items []*node) {
 	for _, n := range items {
 		for _, p := range n.pairs {

@@ -37,23 +37,10 @@ func (r *reader) timeline(n *node) {
 	entries := r.entries(items, 0)
 	r.checkAwaitUses()
 	r.within(entries)
-	// Milestones come after what has a time: their place among it is not known.
-	slices.SortStableFunc(entries, func(a, b placed) int {
-		if aw, bw := a.Trigger.Kind == When, b.Trigger.Kind == When; aw || bw {
-			return order(aw) - order(bw)
-		}
-		return int(min(max(a.Trigger.From-b.Trigger.From, -1), 1))
-	})
+	slices.SortStableFunc(entries, func(a, b placed) int { return CompareEntries(a.Entry, b.Entry) })
 	for _, e := range entries {
 		r.to.Timeline = append(r.to.Timeline, e.Entry)
 	}
-}
-
-func order(when bool) int {
-	if when {
-		return 1
-	}
-	return 0
 }
 
 // latest returns the latest time at which an entry without a milestone starts or ends.

@@ -209,3 +209,10 @@ expect: [{during: 2s..4s, elections: "<= 2"}, {by: 6s, leader: elected}, {commit
 	require.False(t, MayEndEarly(s))
 	require.True(t, MayEndEarly(read("duration: 2s\nexpect: [{always: safety}, {liveness: core}]")))
 }
+
+func TestAddedEntryDoesNotChangeTheDelay(t *testing.T) {
+	added := script.Entry{Trigger: script.Trigger{Kind: script.At, From: time.Second}, Activity: script.WhatIf}
+	s := &script.Scenario{Duration: 8 * time.Second, Timeline: []script.Entry{added}}
+	require.Equal(t, time.Second, Postpone(s, 5*time.Second))
+	require.Equal(t, 2*time.Second, s.Timeline[0].Trigger.From)
+}
