@@ -3,6 +3,7 @@
 package kernel_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func TestFailedServerEndsItsCommand(t *testing.T) {
 			w.runUntil(time.Minute, func() bool { return exit != nil })
 			require.Equal(t, &want, exit, n.output.String())
 			if want.Code != 0 {
-				require.Equal(t, "word 0\nword 1\nword 2\n", lastWords)
+				require.Equal(t, strings.Repeat("word\n", 200), lastWords)
 			}
 		})
 	}

@@ -5,8 +5,8 @@ place, end = sys.argv[1:]
 
 
 def finish():
-    for i in range(3):
-        os.write(2, b"word %d\n" % i)
+    for _ in range(200):  # enough for the process to answer some writes itself
+        os.write(2, b"word\n")
     if end == "sigpipe":
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         reader, writer = os.pipe()
