@@ -128,15 +128,17 @@ func TestJSONFormatsNameWhatTheyIgnore(t *testing.T) {
 		return first + request(2, 3, 4, `"Type":"range","Range":{"Start":"a"`+fields+`}`, saw(2, found("a", "0", 2)))
 	}
 	for text, want := range map[string]string{
-		fmt.Sprintf(put, `,"value":"2"`, "") + get:                            `^line 1: field "value" is given twice`,
-		fmt.Sprintf(put, "", `,"Metadata":{"ok":0}`) + get:                    `"1" \| the field Metadata \(line 1\) does not`,
-		fmt.Sprintf(put, "", `,"Metadata":null`) + get:                        `expected "1"$`,
-		staleRange(`,"Start":"b"`):                                            `^line 2: field "Start" is given twice`,
-		staleRange(`,"End":"\udc80"`):                                         `^line 2: invalid JSON: invalid surrogate pair`,
-		staleRange(`,"End":"` + "\xff" + `"`):                                 `^line 2: invalid JSON: invalid UTF-8`,
+		fmt.Sprintf(put, `,"value":"2"`, "") + get:         `^line 1: field "value" is given twice`,
+		fmt.Sprintf(put, "", `,"Metadata":{"ok":0}`) + get: `"1" \| the field Metadata \(line 1\) does not`,
+		fmt.Sprintf(put, "", `,"Metadata":null`) + get:     `expected "1"$`,
+		staleRange(`,"Start":"b"`):                         `^line 2: field "Start" is given twice`,
+		staleRange(`,"Serializable":true`):                 `@2 \| the field Serializable \(line 2\) does not`,
+		staleRange(`,"Serializable":false`):                `@2$`,
+
+		staleRange(`,"End":"\udc80"`):   `^line 2: invalid JSON: invalid surrogate pair`,
+		staleRange(",\"End\":\"\xff\""): `^line 2: invalid JSON: invalid UTF-8`,
+
 		strings.Replace(fmt.Sprintf(put, "", ""), `"1"`, `"\udc80"`, 1) + get: `^line 1: invalid JSON: invalid surrogate`,
-		staleRange(`,"Serializable":true`):                                    `@2 \| the field Serializable \(line 2\) does not`,
-		staleRange(`,"Serializable":false`):                                   `@2$`,
 	} {
 		require.Regexp(t, want, summary(text), text)
 	}

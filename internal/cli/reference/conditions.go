@@ -102,11 +102,12 @@ var conditions = map[string]string{
 		"than new copies that apply the same commands.",
 	"replicas-identical/different-machine": "A copy of your state machine differs after taking a snapshot, or in a " +
 		"way that new copies do not repeat.",
+	"replicas-identical/snapshot-overwritten": "The bytes that your state machine has returned as a snapshot " +
+		"change afterwards.",
 	"replicas-identical/query-changes-state": "A copy of your state machine differs after answering a query, " +
 		"which only one replica gets.",
-	"replicas-identical/snapshot-overwritten": "The bytes that your state machine has returned as a snapshot change.",
-	"linearizability/wrong-result":            "The model rejects a result of your state machine, with the commands in log order.",
-	"replicas-identical/behind":               "A node's applied index stays below another's.",
+	"linearizability/wrong-result": "The model rejects a result of your state machine, with the commands in log order.",
+	"replicas-identical/behind":    "A node's applied index stays below another's.",
 	"replicas-identical/lasting-difference": "The hashes of two servers stay different, and the digest has no " +
 		"index.",
 	"replicas-identical/no-digest": "The digest's steps fail on one node for at least 10 s, but succeed on another.",
