@@ -154,3 +154,13 @@ func TestBootstrapNoticesThatTheClusterHasStarted(t *testing.T) {
 	require.NoError(t, clientOf(t, second, third).Session().Put(within(t), "key", "value"))
 	require.Equal(t, raft.FirstIncarnation, third.view.get().incarnation)
 }
+
+// n3 has lost its data while n2 was still starting. Without n2, the cluster would never have a majority.
+func TestJoinerDoesNotStopAFoundedCluster(t *testing.T) {
+	others := []raft.NodeID{1, 3}
+	proposal := offer{identity: newIdentity(), initial: true}
+	offers := map[raft.NodeID]offer{1: proposal, 2: proposal, 3: {}}
+	require.Contains(t, foundingObstacle(others, offers), "because n3 can only join one")
+	offers[1] = offer{identity: proposal.identity, initial: true, final: true}
+	require.Empty(t, foundingObstacle(others, offers))
+}
