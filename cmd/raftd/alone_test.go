@@ -141,3 +141,93 @@ func TestRecoveryBesideARunningMajorityWithTLS(t *testing.T) {
 	c.startWith(t, 2, flags...)
 	require.Equal(t, "value", strings.TrimSpace(asClient(2, "get", "key")), "one old node is no majority")
 }
+
+// The recovered node has only n1 in --peers, and the recovery names no other node.
+func TestRecoveredJoinerAsksForTheMembers(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, grown)
+	s.nodes[2].kill()
+	require.Equal(t, exitDone, runAlone(t, "recover", "--data", s.data(2), "--understood").code)
+	s.name = nextName(s.name)
+	s.serve(t, 2)
+	s.nodes[2].requireExit(t, "needs no recovery")
+
+	s.name = "raftd"
+	s.wipe(t, 1)
+	s.serve(t, 1)
+	s.must(t, 1, "health")
+	s.serve(t, 2, "--cluster=raftd-2")
+	require.Equal(t, "value\n", s.must(t, 2, "get", "key1"), "a wiped node is not the voter of its name")
+}
+
+func TestRecoveredFounderAsksLaterMembers(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 5)
+	defer c.keepLogs(t)
+	c.founders = 3
+	for k := range 3 {
+		c.start(t, k)
+	}
+	c.must(t, 0, "put", "key", "value")
+	for k := 3; k < 5; k++ {
+		c.startWith(t, k, "--join")
+	}
+	for k := range c.nodes {
+		c.must(t, k, "health", "--ready")
+		eventually(t, "it lists five voters", func() bool {
+			return strings.Count(c.at(t, k, "status").out, " voter ") == 5
+		})
+	}
+	c.must(t, 0, "put", "key", "later")
+	c.agree(t)
+	c.nodes[0].kill()
+	c.nodes[1].kill()
+	require.Equal(t, exitDone, runAlone(t, "recover", "--data", c.data(0), "--understood").code)
+	c.startWith(t, 0, "--cluster=raftd-2")
+	c.nodes[0].requireExit(t, "needs no recovery")
+
+	c.nodes[4].pause(t)
+	c.startWith(t, 0, "--cluster=raftd-2")
+	require.Equal(t, "later\n", c.must(t, 0, "get", "key"), "two of five are no majority")
+}
+
+func TestJoinersAreNoFounders(t *testing.T) {
+	t.Parallel()
+	const advice = "for a new cluster, restart n2 and n3 with an empty data directory, this node's --peers and no --join"
+	s := &site{cluster: newCluster(t, 3), name: "raftd"}
+	defer s.keepLogs(t)
+	s.serve(t, 0)
+	s.serve(t, 1, s.peersFlag(0), "--join")
+	s.must(t, 1, "health")
+	s.notReady(t, 0, "has no data and is waiting for n3,")
+	s.serve(t, 2, s.peersFlag(0), "--join")
+	s.notReady(t, 0, advice)
+	s.nodes[0].mentions(t, advice)
+	for k := range s.nodes {
+		status := s.at(t, k, "status")
+		require.NotContains(t, status.out, "wiped")
+		require.NotContains(t, status.err, "recover")
+	}
+	for k := 1; k < 3; k++ {
+		s.wipe(t, k)
+		s.serve(t, k)
+	}
+	s.requireWhole(t, 0)
+}
+
+func TestNodeBesideAJoinerJoinsTheRunningCluster(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 4)
+	defer c.keepLogs(t)
+	c.startWith(t, 2, c.peersFlag(2, 3))
+	c.startWith(t, 3, c.peersFlag(2), "--join")
+	c.founders = 2
+	c.start(t, 0)
+	c.start(t, 1)
+	c.must(t, 0, "put", "key", "value")
+	c.notReady(t, 2, "to join a running cluster, restart this node with --join and a member in --peers")
+	c.nodes[2].kill()
+	c.startWith(t, 2, c.peersFlag(0), "--join")
+	c.must(t, 2, "health", "--ready")
+	require.Equal(t, "value\n", c.must(t, 2, "get", "key"))
+}

@@ -19,6 +19,7 @@ import (
 //
 //	a lost, corrupt, foreign or copied directory   TestDataRemedies, TestOlderCopyRemedy, copy_test.go
 //	no peers, or a needless recovery               alone_test.go
+//	an initial member with --join                  TestJoinersAreNoFounders
 //	a node that a cluster was founded without      TestEmptyNodeWithoutJoinIsAddedByName
 //	replicas that differ                           TestStatusReportsDifferentReplicas
 //	two clusters behind the endpoints              TestOldMajorityReturnsAfterRecovery,
