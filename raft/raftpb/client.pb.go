@@ -99,7 +99,8 @@ const (
 	Status_STATUS_INVALID Status = 4
 	// The node is overloaded and did nothing. Retry later.
 	Status_STATUS_BUSY Status = 5
-	// The session is unknown or has expired. The request had no effect.
+	// The session is unknown or has expired. This attempt had no effect, but an earlier one may have.
+	// Open a new session.
 	Status_STATUS_EXPIRED Status = 6
 )
 
@@ -216,8 +217,8 @@ func (Membership) EnumDescriptor() ([]byte, []int) {
 // Request is one operation. A retry with the same session and seq takes effect at most once.
 type Request struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The session ID, at least 1: either returned by OP_OPEN, or chosen by the client below 2^63. A client-chosen session
-	// no longer deduplicates retries once it has expired.
+	// The session that OP_OPEN returned. Do not choose an ID for writes: once any session of the cluster has expired,
+	// every new ID gets STATUS_EXPIRED. A get needs no open session, so any ID above 0 will do.
 	Session uint64 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
 	// The sequence number. It starts at 1 and increases by 1 with each new operation of the session.
 	Seq uint64 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`

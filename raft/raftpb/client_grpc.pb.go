@@ -29,7 +29,13 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// KV is the replicated store.
+// KV is the replicated store. A client writes in these steps:
+//
+//  1. Send {op: OP_OPEN, seq: 1}. The response's opened is the session.
+//  2. Send each operation with that session and the next seq, starting at 1. After STATUS_UNKNOWN or a failed call,
+//     send it again unchanged.
+//  3. After STATUS_EXPIRED, go back to step 1. Repeat the operation in the new session only if no earlier attempt had
+//     an unknown outcome. Otherwise it may have taken effect, so read the key.
 type KVClient interface {
 	// Do executes one operation.
 	Do(ctx context.Context, in *Request, opts ...grpc.CallOption) (*Response, error)
@@ -73,7 +79,13 @@ type KV_StreamClient = grpc.BidiStreamingClient[Requests, Responses]
 // All implementations must embed UnimplementedKVServer
 // for forward compatibility.
 //
-// KV is the replicated store.
+// KV is the replicated store. A client writes in these steps:
+//
+//  1. Send {op: OP_OPEN, seq: 1}. The response's opened is the session.
+//  2. Send each operation with that session and the next seq, starting at 1. After STATUS_UNKNOWN or a failed call,
+//     send it again unchanged.
+//  3. After STATUS_EXPIRED, go back to step 1. Repeat the operation in the new session only if no earlier attempt had
+//     an unknown outcome. Otherwise it may have taken effect, so read the key.
 type KVServer interface {
 	// Do executes one operation.
 	Do(context.Context, *Request) (*Response, error)
