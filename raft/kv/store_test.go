@@ -3,8 +3,11 @@ package kv
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"strings"
 	"testing"
+	"unsafe"
+	"weak"
 
 	"github.com/stretchr/testify/require"
 
@@ -274,6 +277,47 @@ func TestDataBytesCountsKeysAndValues(t *testing.T) {
 			require.Equal(t, size, restored.DataBytes())
 		}
 	}
+}
+
+func TestResultBytesCountsTheSessionsResults(t *testing.T) {
+	for seed := range uint64(10) {
+		s, restored := NewStore(), NewStore()
+		for i, data := range randomLog(seed, 300) {
+			if _, err := s.Apply(raftdef.Index(i+1), data); err != nil {
+				continue // a stale command, or an expired session
+			}
+			size := 0
+			for _, c := range s.sessions {
+				size += len(c.result.Value)
+			}
+			require.Equal(t, size, s.ResultBytes())
+			require.NoError(t, restored.Restore(s.Snapshot()))
+			require.Equal(t, size, restored.ResultBytes())
+		}
+	}
+}
+
+// Restored keys and sessions are allocated in groups, which live as long as any of their members.
+func TestRestoredStoreFreesWhatItDrops(t *testing.T) {
+	m := newMachine(t)
+	for id, q := range []Request{
+		{Op: Put, Key: "dropped", Value: strings.Repeat("v", 100)}, {Op: Get, Key: "dropped"},
+		{Op: Put, Key: "kept", Value: "v"},
+	} {
+		q.Session, q.Seq = SessionID(id+1), 1
+		_, err := m.apply(q)
+		require.NoError(t, err)
+	}
+	require.NoError(t, m.store.Restore(m.store.Snapshot()))
+	value := weak.Make(&m.store.values["dropped"].text.bytes[0])
+	result := weak.Make(unsafe.StringData(m.store.sessions[2].result.Value))
+	_, err := m.apply(Request{Session: 3, Seq: 2, Op: Delete, Key: "dropped"})
+	require.NoError(t, err)
+	m.expire(Expiry{Keep: 1})
+	runtime.GC()
+	require.Nil(t, value.Value(), "the deleted value")
+	require.Nil(t, result.Value(), "the expired session's result")
+	require.Equal(t, "v", m.store.Get("kept"))
 }
 
 // What stores hold decides, not how they came to it; and whatever differs shows.

@@ -672,7 +672,9 @@ type Effect struct {
 	Session uint64 `protobuf:"varint,3,opt,name=session,proto3" json:"session,omitempty"`
 	Seq     uint64 `protobuf:"varint,4,opt,name=seq,proto3" json:"seq,omitempty"`
 	// Whether the request was a duplicate and was not executed again.
-	Repeat        bool `protobuf:"varint,5,opt,name=repeat,proto3" json:"repeat,omitempty"`
+	Repeat bool `protobuf:"varint,5,opt,name=repeat,proto3" json:"repeat,omitempty"`
+	// The size of the request's result value.
+	ResultBytes   uint64 `protobuf:"varint,6,opt,name=result_bytes,json=resultBytes,proto3" json:"result_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -742,6 +744,13 @@ func (x *Effect) GetRepeat() bool {
 	return false
 }
 
+func (x *Effect) GetResultBytes() uint64 {
+	if x != nil {
+		return x.ResultBytes
+	}
+	return 0
+}
+
 var File_control_proto protoreflect.FileDescriptor
 
 const file_control_proto_rawDesc = "" +
@@ -791,13 +800,14 @@ const file_control_proto_rawDesc = "" +
 	"\rconfiguration\x18\x11 \x01(\fR\rconfiguration\x12/\n" +
 	"\x13configuration_index\x18\x12 \x01(\x04R\x12configurationIndex\x12\x16\n" +
 	"\x06digest\x18\x13 \x01(\x06R\x06digest\x12,\n" +
-	"\aeffects\x18\x14 \x03(\v2\x12.raftsim.v1.EffectR\aeffects\"\x8b\x01\n" +
+	"\aeffects\x18\x14 \x03(\v2\x12.raftsim.v1.EffectR\aeffects\"\xae\x01\n" +
 	"\x06Effect\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12'\n" +
 	"\x05entry\x18\x02 \x01(\v2\x11.raftsim.v1.EntryR\x05entry\x12\x18\n" +
 	"\asession\x18\x03 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x04 \x01(\x04R\x03seq\x12\x16\n" +
-	"\x06repeat\x18\x05 \x01(\bR\x06repeat*>\n" +
+	"\x06repeat\x18\x05 \x01(\bR\x06repeat\x12!\n" +
+	"\fresult_bytes\x18\x06 \x01(\x04R\vresultBytes*>\n" +
 	"\tTimerName\x12\x17\n" +
 	"\x13TIMER_NAME_ELECTION\x10\x00\x12\x18\n" +
 	"\x14TIMER_NAME_HEARTBEAT\x10\x012\xa7\x01\n" +

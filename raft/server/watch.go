@@ -99,6 +99,7 @@ func (w *watch) applied(_ raft.NodeID, a replica.Applied) {
 	}
 	w.effects = append(w.effects, &raftpb.Effect{
 		Index: uint64(a.Entry.Index), Entry: toEntry(a.Entry), Session: uint64(a.Session), Seq: a.Seq, Repeat: a.Repeat,
+		ResultBytes: uint64(a.ResultBytes),
 	})
 }
 

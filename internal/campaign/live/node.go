@@ -156,7 +156,10 @@ func (n *node) see(s *raftpb.Sight) {
 	n.p.world.Enter(n.id, func() {
 		for _, e := range s.Effects {
 			entry := raftdef.Entry{Index: raftdef.Index(e.Index), Term: raftdef.Term(e.GetEntry().GetTerm()), Kind: raftdef.EntryKind(e.GetEntry().GetKind()), Data: e.GetEntry().GetData()}
-			n.applied(n.id, nodeenv.Applied{Entry: &entry, Session: kv.SessionID(e.Session), Seq: e.Seq, Repeat: e.Repeat})
+			n.applied(n.id, nodeenv.Applied{
+				Entry: &entry, Session: kv.SessionID(e.Session), Seq: e.Seq, Repeat: e.Repeat,
+				ResultBytes: int(e.ResultBytes),
+			})
 		}
 		if err := n.take(s); err != nil {
 			n.p.fail(fmt.Errorf("%v sent an inconsistent state report: %w", n.id, err))
