@@ -38,6 +38,7 @@
 // The caller decides when to take snapshots. A follower that needs compacted entries receives the latest snapshot in
 // pipelined chunks, and the transfer resumes after a loss. The snapshot takes effect once it is durable. Matching
 // entries after it are kept. The leader retains the entries that the follower needs next; see [Core.Compact].
+// [Core.ReleaseSnapshot] frees a snapshot's memory until a follower needs one.
 //
 // The core is deterministic: its only source of randomness is [Config.Draw].
 //
