@@ -30,6 +30,7 @@ import "embed"
 //go:embed membership-churn.yaml
 //go:embed older-disk.yaml
 //go:embed rapid-timeouts.yaml
+//go:embed reads-after-removal.yaml
 //go:embed reads-when-cut-off.yaml
 //go:embed rolling-reconfiguration.yaml
 //go:embed rotten-log.yaml

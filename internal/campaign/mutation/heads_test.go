@@ -36,6 +36,7 @@ var proofs = map[string]string{
 	"membership-churn":        "configuration-not-rolled-back",
 	"older-disk":              "entries-sent-again",
 	"rapid-timeouts":          "vote-changed",
+	"reads-after-removal":     "reads-wait-after-shrink",
 	"reads-when-cut-off":      "read-unconfirmed",
 	"rolling-reconfiguration": "stands-without-asking",
 	"rotten-log":              "rot-taken-for-a-torn-end",
