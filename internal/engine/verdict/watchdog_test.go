@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
@@ -16,6 +17,7 @@ func TestWatchdogDoesNotChangeARun(t *testing.T) {
 		w.RunUntil(until)
 		return true
 	}}
+	watched.AtEnd = func(r *scenarios.Run) { assert.True(t, r.Watch().Promises, "the built-in promises are off") }
 	for _, path := range []string{"cases/election", "rules/failover", "interrupt/formation", "interrupt/write"} {
 		f, err := scenarios.Load(path)
 		require.NoError(t, err)
