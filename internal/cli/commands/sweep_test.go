@@ -191,11 +191,11 @@ timeline:
 	require.NotRegexp(t, `line \d`, out)
 }
 
-func TestSweepGivesNoDirectionToAPercentileThatHidesAnOutage(t *testing.T) {
+func TestLongerOutageRaisesAPercentileOfASweep(t *testing.T) {
 	inFolder(t, map[string]string{"s.yaml": "name: s\nduration: 10s\nclients: {count: 1, rate: 40/s, timeout: 10s}\n" +
 		"timeline: [{during: 2s..5s, disk: {sync: 1ms}, on: followers}, {at: 0s, timeout: n1}]"})
 	for values, want := range map[string]string{
-		"100ms,3s": "blocked clients.*latency_p99", "3s,100ms": "blocked clients.*latency_p99",
+		"100ms,3s": "higher: .*latency_p99", "3s,100ms": "lower: .*latency_p99",
 		"100ms,1ms": "lower: .*latency_p99",
 	} {
 		require.Regexp(t, want, raftsim(t, "sweep", "s.yaml", "--seeds=1..10", "--vary=timeline.0.disk.sync="+values).out)

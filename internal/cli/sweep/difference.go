@@ -24,7 +24,7 @@ const (
 	Higher Direction = "higher"
 	// Unclear means that the mean is within the margin of 0.
 	Unclear Direction = "unclear"
-	// Unknown means that the seeds are too few, or that lower bounds or blocked clients could change the conclusion.
+	// Unknown means that the seeds are too few, or that lower bounds could change the conclusion.
 	Unknown Direction = "unknown"
 )
 
@@ -37,8 +37,6 @@ type Difference struct {
 	// Margin is half the width of the confidence interval. It needs hasDirection, and the text also hasInterval.
 	Margin    float64
 	Direction Direction
-	// blocked is set if [Difference.confirm] has withdrawn the direction.
-	blocked bool
 }
 
 func (d *Difference) hasDirection() bool { return d != nil && d.Pairs >= minPairs }
@@ -61,19 +59,7 @@ func (s *Sweep) Compare(c *Combination) {
 		d := &c.Distributions[i]
 		if base := first.Distribution(d.Metric); base != nil {
 			d.Difference = difference(first.comparable(base), c.comparable(d), risk)
-			d.Difference.confirm(difference(base.corrected, d.corrected, risk))
 		}
-	}
-}
-
-// confirm withdraws the direction of a percentile if the requests that blocked clients did not send reverse it, either
-// clearly or by more than its size. Otherwise a longer outage could lower the percentile.
-func (d *Difference) confirm(corrected *Difference) {
-	if d == nil || corrected == nil || d.Direction != Lower && d.Direction != Higher {
-		return
-	}
-	if d.Mean*corrected.Mean < 0 && math.Abs(corrected.Mean) > min(corrected.Margin, math.Abs(d.Mean)) {
-		d.Direction, d.blocked = Unknown, true
 	}
 }
 
@@ -194,7 +180,6 @@ func (s *Sweep) Comparisons() (lines []string) {
 }
 
 func (c *Combination) conclusions() (lines []string) {
-	const blocked Direction = "blocked"
 	names := map[Direction][]string{}
 	for _, d := range c.Distributions {
 		if !d.Difference.hasDirection() {
@@ -203,8 +188,6 @@ func (c *Combination) conclusions() (lines []string) {
 		name, direction := d.Metric.Name(), d.Difference.Direction
 		if direction == Lower || direction == Higher {
 			name += " " + d.change()
-		} else if d.Difference.blocked {
-			direction = blocked
 		}
 		names[direction] = append(names[direction], name)
 	}
@@ -222,6 +205,5 @@ func (c *Combination) conclusions() (lines []string) {
 		lines = append(lines, "no clear difference")
 	}
 	add("unknown, because some runs started late or never recovered: ", Unknown)
-	add("unknown, because blocked clients sent few requests: ", blocked)
 	return lines
 }

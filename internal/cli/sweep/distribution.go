@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"raftsim/internal/util/lists"
 	"raftsim/raft/raftdef"
@@ -24,11 +23,7 @@ type run struct {
 	// cutShort reports that a failure ended the run before the scenario's duration.
 	cutShort bool
 	counters []raftdef.Counter
-	// corrected has the percentiles in [correctedMetrics], with the requests that blocked clients did not send.
-	corrected [2]time.Duration
 }
-
-var correctedMetrics = []Metric{LatencyP50, LatencyP99}
 
 // value returns a metric's value, and reports whether the run measured it.
 func (r *run) value(m Metric) (Value, bool) {
@@ -58,8 +53,6 @@ type Distribution struct {
 	Difference *Difference
 	// samples is sorted and not empty.
 	samples []sample
-	// corrected is nil unless the metric is a percentile of the latency.
-	corrected []sample
 }
 
 func distributions(runs []run) []Distribution {
@@ -71,15 +64,12 @@ func distributions(runs []run) []Distribution {
 		}
 	}
 	for _, m := range withCounters(counters) {
-		var exact, open, corrected []sample
+		var exact, open []sample
 		measured := false
 		for i := range runs {
 			r := &runs[i]
 			v, ok := r.value(m.Metric)
 			measured = measured || ok
-			if k := slices.Index(correctedMetrics, m.Metric); k >= 0 && ok {
-				corrected = append(corrected, sample{Value{Number: max(v.Number, r.corrected[k].Seconds())}, r.seed})
-			}
 			switch {
 			case !ok && !r.cutShort && m.byClients(): // no client had a request to send
 			case !ok || v.LowerBound || r.cutShort && m.Metric != FirstLeader:
@@ -95,9 +85,7 @@ func distributions(runs []run) []Distribution {
 			}
 			slices.SortFunc(exact, order)
 			slices.SortFunc(open, order)
-			all = append(all, Distribution{
-				Metric: m.Metric, Unrecovered: len(open), samples: slices.Concat(exact, open), corrected: corrected,
-			})
+			all = append(all, Distribution{Metric: m.Metric, Unrecovered: len(open), samples: slices.Concat(exact, open)})
 		}
 	}
 	return all

@@ -99,10 +99,10 @@ func (r *Recorder) Complete(s *Summary, w *measure.Window, seed uint64) {
 		f.Unread = period(r.totals.Unread, "")
 	}
 	f.Unserved = period(r.totals.Unserved, fmt.Sprintf("c%d", r.totals.UnservedClient))
-	f.LatencyP50 = length{Value: w.Latency(500_000)}.ofSeed(seed)
-	f.LatencyP99 = length{Value: w.Latency(990_000)}.ofSeed(seed)
-	f.CorrectedP50 = length{Value: measure.CorrectedLatency(w, 500_000)}.ofSeed(seed)
-	f.CorrectedP99 = length{Value: measure.CorrectedLatency(w, 990_000)}.ofSeed(seed)
+	f.LatencyP50 = length{Value: w.SentLatency(500_000)}.ofSeed(seed)
+	f.LatencyP99 = length{Value: w.SentLatency(990_000)}.ofSeed(seed)
+	f.CorrectedP50 = length{Value: w.Latency(500_000)}.ofSeed(seed)
+	f.CorrectedP99 = length{Value: w.Latency(990_000)}.ofSeed(seed)
 	f.LatencyMax = period(w.Slowest, "")
 	f.Abandoned = Figure[uint64]{Value: w.Abandoned, Of: w.Requests}.ofSeed(seed)
 }

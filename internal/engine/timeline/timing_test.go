@@ -50,11 +50,11 @@ timeline:
 }
 
 func TestTailDelaysItsShareOfMessages(t *testing.T) {
-	// A request and its answer are two messages, so about 7% of the requests are delayed.
+	// A request and its answer are two messages, so about 7% of the requests are delayed. None blocks the next one.
 	m := mustPass(t, `
 cluster: {nodes: 1}
 network: {latency: 1ms, tail: {share: 3.5%, delay: 40ms}}
-clients: {count: 10, rate: 100/s}
+clients: {count: 100, rate: 10/s}
 timeline: [{at: 0s, disk: {sync: 0s}}, {at: 0s, timeout: n1}]
 expect: {latency: {p90: "<= 2ms"}}
 `, 1, scenarios.Options{}).Measurements

@@ -83,7 +83,7 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		lags + "expect: {replicas: identical}":             true,
 		"network: {loss: 100%}\nexpect: {liveness: core}":  true,
 
-		lost + `expect: {latency: {p50: "< 100ms"}}`:                               true,
+		lost + `expect: {latency: {p50: "< 2s"}}`:                                  true,
 		lost + `expect: {during: 1s..3s, commits: ">= 1"}`:                         true,
 		lost + "expect: {during: 2s..6s, elections: 0}":                            true,
 		lost + `expect: {during: 3s..6s, rpcs: "< 5000"}`:                          true,
@@ -169,7 +169,7 @@ func TestAvailabilityHasTheFiguresOfSweeps(t *testing.T) {
 			[]time.Duration{m.FirstLeader, m.Leaderless, m.Downtime, m.LatencyP50, m.LatencyP99, m.LatencyMax},
 			[]time.Duration{
 				f.FirstLeader.Value, f.Leaderless.Value, f.Downtime.Value,
-				f.LatencyP50.Value, f.LatencyP99.Value, f.LatencyMax.Value,
+				f.CorrectedP50.Value, f.CorrectedP99.Value, f.LatencyMax.Value,
 			}, faults)
 		require.Equal(t, m.Abandoned, f.Abandoned.Value, faults)
 		require.Equal(t, m.NoLeader, f.Leaderless.Open, faults)

@@ -129,25 +129,43 @@ func TestProgressIsNotExpectedWhereRaftCannotMakeIt(t *testing.T) {
 	}
 }
 
-func TestPercentileThatHidesAnOutageWarns(t *testing.T) {
-	const outage = "{during: 5s..8s, pause: all}"
+func TestPercentileCountsTheRequestsThatFellDue(t *testing.T) {
+	const outage, patient = "{during: 5s..8s, pause: all}", "10s"
 	for _, c := range []struct {
-		entry, limit string
-		warns        bool
+		entry, timeout, limit string
+		fails                 bool
 	}{
-		{outage, `during: 1s..12s, latency: {p95: "< 200ms"}`, true},
-		{outage, `during: 1s..7500ms, latency: {put: {p90: "< 200ms"}}`, true},
-		{outage, `latency: {p50: "< 200ms"}`, false},
-		{outage, `latency: {p95: "< 5s"}`, false},
-		{outage, `during: 1s..5s, latency: {p95: "< 200ms"}`, false},
-		{"", `latency: {p95: "< 200ms"}`, false},
+		{outage, patient, `during: 1s..12s, latency: {p95: "< 200ms"}`, true},
+		{outage, patient, `during: 1s..7500ms, latency: {put: {p90: "< 200ms"}}`, true},
+		{outage, patient, `latency: {p50: "< 200ms"}`, false},
+		{outage, patient, `latency: {p95: "< 5s"}`, false},
+		{outage, patient, `during: 1s..5s, latency: {p95: "< 200ms"}`, false},
+		{"", patient, `latency: {p95: "< 200ms"}`, false},
+		// These clients give up after 1s, but a sixth of the requests fell due over 2s before the next answer.
+		{"{during: 4s..8s, pause: all}", "200ms", `latency: {p90: "< 2s"}`, true},
+		{"{during: 4s..8s, pause: all}", "200ms", `latency: {put: {p90: "< 2s"}}`, true},
+		{"{during: 4s..8s, pause: all}", "200ms", `latency: {p90: "< 4s"}`, false},
 	} {
-		r := scenariotest.Play(t, "duration: 12s\nclients: {count: 2, rate: 25/s, timeout: 10s}\n"+
+		r := scenariotest.Play(t, "duration: 12s\nclients: {count: 2, rate: 25/s, timeout: "+c.timeout+"}\n"+
 			"timeline: ["+c.entry+"]\nexpect: {"+c.limit+"}", scenarios.Options{})
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		require.Equal(t, c.warns, len(r.Warnings) > 0, c)
-		if c.warns {
-			require.Regexp(t, "while they were blocked, for [12]s or more", r.Warnings[0])
+		require.Empty(t, r.Warnings, c)
+		if c.fails {
+			require.Equal(t, "timing/latency", r.ID, c)
+			require.Regexp(t, `and \d+ of the \d+ fell due while their clients were blocked`, r.Detail)
+		} else {
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		}
 	}
+}
+
+// Each request blocks four others, whose waits are shorter than its own.
+func TestRequestsThatFellDueLowerNoPercentile(t *testing.T) {
+	r := scenariotest.Play(t, `
+duration: 2s
+cluster: {nodes: 1}
+network: {latency: 50ms}
+clients: {count: 1, rate: 50/s}
+expect: {latency: {p50: "< 90ms"}}`, scenarios.Options{})
+	require.Equal(t, "timing/latency", r.ID)
+	require.GreaterOrEqual(t, r.Measurements.LatencyP50, 100*time.Millisecond)
 }

@@ -376,7 +376,43 @@ func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
 	if w.Measure == script.Abandoned {
 		return compare(abandoned, w.Count.Op, w.Count.Value)
 	}
-	slices.Sort(latencies)
 	limit := w.Limits[0]
-	return compare(latencies[(len(latencies)*int(limit.Quantile)-1)/1_000_000], limit.Op, limit.Value)
+	percentile := func(all []time.Duration) time.Duration {
+		return slices.Sorted(slices.Values(all))[(len(all)*int(limit.Quantile)-1)/1_000_000]
+	}
+	due := slices.Concat(latencies, r.unsent(w, window))
+	return compare(max(percentile(latencies), percentile(due)), limit.Op, limit.Value)
+}
+
+// unsent returns the waits of the requests that fell due between a client's call and its next answer.
+func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration) {
+	clients := &r.scenario.Clients
+	interval := clients.Every
+	if w.Op != "" {
+		interval = interval / time.Duration(clients.Mix.Share(w.Op)) * 1_000_000
+	}
+	waitingSince := map[uint64]time.Duration{}
+	for i, o := range r.ops {
+		start, gaveUp := waitingSince[o.Client]
+		if !gaveUp {
+			start = o.Call
+		}
+		end := o.Return
+		if o.Unknown {
+			end = r.scenario.Duration
+		}
+		hasNext := slices.ContainsFunc(r.ops[i+1:], func(next checker.Operation) bool { return next.Client == o.Client })
+		if o.Unknown && hasNext {
+			waitingSince[o.Client] = start
+			continue
+		}
+		delete(waitingSince, o.Client)
+		if int(o.Client) > clients.Count || (w.Op != "" && w.Op != o.Op.String() && !gaveUp) {
+			continue
+		}
+		for due := max(start, window.start) + interval; due < min(end, window.end); due += interval {
+			waits = append(waits, end-due)
+		}
+	}
+	return waits
 }
