@@ -44,6 +44,7 @@ func (net *network) setClientSettings(s *linkSettings) {
 	for _, l := range net.clientLinks {
 		l.linkSettings = s
 	}
+	net.world.UpdatePlacedLinks()
 }
 
 // LayerLink names the faults behind the latest settings of a link, or of the client links if both ends are

@@ -94,9 +94,6 @@ type Outage struct {
 	Commit raftdef.Index `json:"commit"`
 }
 
-// Expectation returns the item of `expect` that [Outage.Remedy] names.
-func (o *Outage) Expectation(passed uint64) string { return o.expectation(passed) }
-
 // Merge adds the runs of another summary.
 func (s *Summary) Merge(other *Summary) {
 	s.Runs += other.Runs

@@ -185,10 +185,11 @@ func length(d time.Duration) string {
 
 // Remedy names the expectation that makes the outages intended, and that holds in each of so many passing runs.
 func (o *Outage) Remedy(passed uint64) string {
-	return "if that is intended, expect " + o.expectation(passed)
+	return "if that is intended, expect " + o.Expectation(passed)
 }
 
-func (o *Outage) expectation(passed uint64) string {
+// Expectation returns the item of `expect` that [Outage.Remedy] names.
+func (o *Outage) Expectation(passed uint64) string {
 	unit := time.Millisecond
 	for unit*100 <= o.To-o.From {
 		unit *= 10

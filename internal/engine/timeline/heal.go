@@ -11,7 +11,7 @@ const MaxLoss = 200_000
 // ConfiguredLink returns a link as the scenario's `network` describes it, without the changes of the timeline. The
 // clients' links have [raftdef.None] at both ends.
 func ConfiguredLink(p *Play, from, to raftdef.NodeID) sim.Link {
-	b := p.configuredLink(from, to)
+	b := p.configuredLink(nil, from, to)
 	link, _ := b.finish()
 	return link
 }

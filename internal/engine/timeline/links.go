@@ -22,15 +22,7 @@ func (p *Play) Link(from, to raftdef.NodeID) sim.Link {
 // layeredLink is like [Play.Link], and also returns the layers behind the settings. They are nil if only the scenario's
 // network applies.
 func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
-	b := p.configuredLink(from, to)
-	base := b.link
-	for f, e := range p.timeline.layers(linkSlot(from, to)) {
-		if e == nil {
-			b.addValue(f)
-		} else if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, from, to) {
-			b.addEntry(e, &a.Change, &base)
-		}
-	}
+	b := p.buildLink(nil, from, to)
 	if p.odd.has(from, shape.RepliesLate) {
 		b.addShares(nil, &script.NetworkChange{})
 		b.link.Latency = p.OddLatency(from, b.link.Latency)
@@ -39,11 +31,29 @@ func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
 	return b.finish()
 }
 
-// configuredLink applies the scenario's link rules to its network.
-func (p *Play) configuredLink(from, to raftdef.NodeID) linkBuilder {
+// buildLink applies the open faults to a configured link. home is the region of the clients at the end
+// [raftdef.None], or nil.
+func (p *Play) buildLink(home *script.Region, from, to raftdef.NodeID) linkBuilder {
+	b := p.configuredLink(home, from, to)
+	base, slot := b.link, linkSlot(from, to)
+	if home != nil {
+		slot = linkSlot(raftdef.None, raftdef.None)
+	}
+	for f, e := range p.timeline.layers(slot) {
+		if e == nil {
+			b.addValue(f)
+		} else if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, home, from, to) {
+			b.addEntry(e, &a.Change, &base)
+		}
+	}
+	return b
+}
+
+// configuredLink applies the scenario's link rules to its network. home is as for [Play.buildLink].
+func (p *Play) configuredLink(home *script.Region, from, to raftdef.NodeID) linkBuilder {
 	b := linkBuilder{link: BaseLink(p.Scenario.Network), network: &p.Scenario.Network}
 	for _, rule := range p.linkRules() {
-		if rule.Covers(from, to) {
+		if rule.Covers(home, from, to) {
 			b.addRule(&rule.Change)
 		}
 	}
@@ -264,7 +274,7 @@ func (t *timeline) setLinks(e *entry) {
 	alike, known := len(p.linkRules()) == 0 && !slices.ContainsFunc(t.faults.Settings(), t.changesSomeLinks), false
 	alike = alike && !p.odd.active.Has(shape.RepliesLate)
 	for from, to := range p.links {
-		if !t.changesLink(e, from, to) {
+		if !t.changesLink(e, nil, from, to) {
 			continue
 		}
 		if !known {
@@ -276,16 +286,23 @@ func (t *timeline) setLinks(e *entry) {
 	}
 	if len(e.nodes) == len(p.Watch.Nodes()) {
 		p.setClientLink(p.layeredLink(raftdef.None, raftdef.None))
+	} else {
+		w.UpdatePlacedLinks()
 	}
 }
 
-// setClientLink leaves out duplicates unless the subject has sessions, without which it cannot recognize them.
 func (p *Play) setClientLink(link sim.Link, layers *fault.Layers) {
+	link, layers = p.forClients(link, layers)
+	p.World.SetClientLink(link)
+	p.World.LayerLink(raftdef.None, raftdef.None, layers)
+}
+
+// forClients leaves out duplicates unless the subject has sessions, without which it cannot recognize them.
+func (p *Play) forClients(link sim.Link, layers *fault.Layers) (sim.Link, *fault.Layers) {
 	if layers != nil && !p.caps.Has(capability.Sessions) {
 		layers.Shares[fault.Duplicate] = nil
 	}
-	p.World.SetClientLink(p.clientLink(link))
-	p.World.LayerLink(raftdef.None, raftdef.None, layers)
+	return p.clientLink(link), layers
 }
 
 func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
@@ -297,12 +314,12 @@ func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
 	return network && len(e.nodes) != len(t.p.Watch.Nodes())
 }
 
-// changesLink reports whether a started `network` entry applies to a link.
-func (t *timeline) changesLink(e *entry, from, to raftdef.NodeID) bool {
+// changesLink reports whether a started `network` entry applies to a link. home is as for [Play.buildLink].
+func (t *timeline) changesLink(e *entry, home *script.Region, from, to raftdef.NodeID) bool {
 	if e.groups != nil {
-		return slices.Contains(e.groups[0], from) && slices.Contains(e.groups[1], to)
+		return t.includes(e.groups[0], home, from) && t.includes(e.groups[1], home, to)
 	}
-	return len(e.nodes) == len(t.p.Watch.Nodes()) || slices.Contains(e.nodes, from) || slices.Contains(e.nodes, to)
+	return len(e.nodes) == len(t.p.Watch.Nodes()) || t.includes(e.nodes, home, from) || t.includes(e.nodes, home, to)
 }
 
 func tail(t script.Tail) sim.Tail {

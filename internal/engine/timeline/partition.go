@@ -14,6 +14,7 @@ func (t *timeline) bindPartition(e *entry) bool {
 	b := t.p.bind(e.site(), anyNode)
 	e.groups, e.clients = e.groups[:0], nil
 	shared := map[string][]raftdef.NodeID{}
+	restGroup := -1
 	for i, selector := range a.Groups {
 		var group []raftdef.NodeID
 		for _, part := range script.Parts(selector) {
@@ -29,9 +30,12 @@ func (t *timeline) bindPartition(e *entry) bool {
 			} else if part.Shareable() {
 				shared[part.String()] = nodes
 			}
+			if part.Kind == script.SelRest && len(nodes) > 0 {
+				restGroup = len(e.groups)
+			}
 			group = append(group, nodes...)
 		}
-		if len(group) > 0 {
+		if onlyClients := len(script.Parts(selector)) == 0; len(group) > 0 || onlyClients {
 			slices.Sort(group)
 			e.groups = append(e.groups, slices.Compact(group))
 			if i < len(a.Clients) {
@@ -40,11 +44,13 @@ func (t *timeline) bindPartition(e *entry) bool {
 		}
 	}
 	if rest := b.free(); len(rest) > 0 {
+		restGroup = len(e.groups)
 		e.groups = append(e.groups, rest)
 		if e.clients != nil {
 			e.clients = append(e.clients, nil)
 		}
 	}
+	t.addRegionsToGroups(e, restGroup)
 	return true
 }
 
@@ -86,6 +92,9 @@ func (e *entry) reachedByClients() (reached [][]raftdef.NodeID) {
 		for _, number := range clients {
 			for len(reached) <= number {
 				reached = append(reached, nil)
+			}
+			if reached[number] == nil { // which would stand for no limit, also if the group has no nodes
+				reached[number] = []raftdef.NodeID{}
 			}
 			reached[number] = append(reached[number], e.groups[i]...)
 		}

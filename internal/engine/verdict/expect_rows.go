@@ -95,13 +95,7 @@ func init() {
 		},
 		row[script.Timing]{
 			property: script.TimingHolds, add: func(x *expectations, w script.Timing) { x.timing(&w) },
-			describe: func(w script.Timing, f *failure.Fields) string {
-				name := string(w.Measure)
-				if percentile := strings.TrimSpace(strings.TrimSuffix(f.Name, name)); w.Measure == script.Latency {
-					name = strings.TrimSpace(cmp.Or(percentile, w.Op) + " " + name)
-				}
-				return name + " " + f.Text + describeWindow(w.From, w.To)
-			},
+			describe: describeTiming,
 		},
 		row[script.Counts]{
 			add: (*expectations).counts,
@@ -119,6 +113,25 @@ func init() {
 		row[script.Interrupt]{add: addTest[script.Interrupt]},
 		row[script.After]{add: (*expectations).after},
 	}
+}
+
+func describeTiming(w script.Timing, f *failure.Fields) string {
+	name := string(w.Measure)
+	percentile := strings.TrimSpace(strings.TrimSuffix(f.Name, name))
+	if w.Measure == script.Latency {
+		name = strings.TrimSpace(cmp.Or(percentile, w.Op) + " " + name)
+	}
+	text := name + " " + f.Text
+	if on := w.Clients.String(); on != "" {
+		text += " on " + on
+	}
+	text += describeWindow(w.From, w.To)
+	for _, l := range w.Limits {
+		if strings.TrimSpace(l.Percentile()+" "+w.Op) == percentile && isMaximum(l, f.Limit) {
+			text += fmt.Sprintf(" (of only %s, %s is the maximum)", phrase.Count(f.Limit, "request"), l.Percentile())
+		}
+	}
+	return text
 }
 
 // anyRow is a [row] of any type.

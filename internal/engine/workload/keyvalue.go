@@ -65,7 +65,7 @@ func newKeyValue(env Env) *KeyValue {
 	w.chosen = make([]sessionAt, 1, 1+w.spec.Count)
 	w.keys, w.seen = make([]string, w.spec.Keys), make([]string, w.spec.Keys)
 	for range w.spec.Count {
-		c := w.newClient()
+		c := w.newLoadClient()
 		if w.spec.Every > 0 {
 			// The first requests are spread over one interval, so that the clients are not in step.
 			c.due = c.draw("first request", w.spec.Every)
@@ -103,6 +103,15 @@ func (w *KeyValue) newClient() *client {
 	c.probe = c.target
 	c.prefix = "c" + strconv.FormatUint(uint64(c.host), 10) + "-"
 	w.clients = append(w.clients, c)
+	return c
+}
+
+// newLoadClient is like [KeyValue.newClient], for a client whose requests are measured.
+func (w *KeyValue) newLoadClient() *client {
+	c := w.newClient()
+	if c != nil && w.Place != nil {
+		w.Place(c.host)
+	}
 	return c
 }
 
@@ -176,7 +185,7 @@ func (w *KeyValue) ask(b *Burst) {
 	var c *client
 	if n := len(w.idle); n > 0 {
 		c, w.idle = w.idle[n-1], w.idle[:n-1]
-	} else if c = w.newClient(); c == nil {
+	} else if c = w.newLoadClient(); c == nil {
 		w.backlog = append(w.backlog, b)
 		return
 	}

@@ -155,7 +155,9 @@ func sides(s *timeline.Started) string {
 			}
 		}
 		all[i] = List(group)
-		if clients != nil {
+		if len(group) == 0 {
+			all[i] = phrase.And(clients)
+		} else if clients != nil {
 			all[i] += " with " + phrase.And(clients)
 		}
 	}

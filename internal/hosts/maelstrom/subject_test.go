@@ -140,6 +140,8 @@ func run(t *testing.T, intercept interceptor, more string) scenarios.Result {
 func TestCorrectProgramPasses(t *testing.T) {
 	for _, more := range []string{
 		"network: {duplicate: 100%, latency: 1ms..40ms}",
+		"network:\n  regions: {us: [n1, n2, c1], eu: [n3, c2], ap: c3}\n" +
+			"  links: [{between: [all, all], duplicate: 100%, latency: 1ms..40ms}]",
 		"timeline: [{at: 1s, wipe: n1}]",
 		"timeline: [{at: 1s, crash: all}]", // nothing more is served until the cluster is healed
 		"timeline: [{at: 0s, timeouts: {election: 5ms..20ms}}, {during: 1s..1.1s, crash: n2}]",

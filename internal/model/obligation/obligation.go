@@ -41,6 +41,8 @@ const (
 	// Expectation is an item of `expect`, and Sometimes is a state that one lists.
 	Expectation Kind = "expectation"
 	Sometimes   Kind = "sometimes"
+	// Goal is a limit that a share of the seeds must meet.
+	Goal Kind = "goal"
 	// Measurement is a count or a deadline of a built-in file that another Raft has missed. Its reason has the value.
 	Measurement Kind = "measurement"
 	// Effect is an event that the scenario is written to cause: a timeline entry, a network fault, a load, or the event

@@ -45,11 +45,11 @@ func TestLinksToAllAndRest(t *testing.T) {
 		return &read(t, "network: {regions: {"+regions+"}, links: [{"+ends+", loss: 1%}]}\n").Network.Topology.Links[0]
 	}
 	all := rule("us: n1", "between: [n3, all]")
-	require.True(t, all.Covers(1, 3) && all.Covers(3, 2))
-	require.False(t, all.Covers(1, 2))
-	require.False(t, rule("us: n1", "between: [all, all]").Covers(raftdef.None, raftdef.None))
+	require.True(t, all.Covers(nil, 1, 3) && all.Covers(nil, 3, 2))
+	require.False(t, all.Covers(nil, 1, 2))
+	require.False(t, rule("us: n1", "between: [all, all]").Covers(nil, raftdef.None, raftdef.None))
 	rest := rule("us: [n1, n2]", "from: us, to: rest")
-	require.True(t, rest.Covers(1, 3))
-	require.False(t, rest.Covers(1, 2) || rest.Covers(3, 1))
-	require.False(t, rule("all: n1", "between: [n3, all]").Covers(3, 2), "a region keeps its name")
+	require.True(t, rest.Covers(nil, 1, 3))
+	require.False(t, rest.Covers(nil, 1, 2) || rest.Covers(nil, 3, 1))
+	require.False(t, rule("all: n1", "between: [n3, all]").Covers(nil, 3, 2), "a region keeps its name")
 }

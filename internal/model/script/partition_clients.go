@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/util/lists"
 )
 
 // otherClients stands in [Partition].Clients for all clients that no group names.
@@ -16,7 +18,8 @@ func (r *reader) namesClients(s string) bool {
 	return !isService && (s == clientsWord || named && decimal(digits))
 }
 
-// splitClients separates a partition's group into its nodes and its clients.
+// splitClients separates a partition's group into its nodes and its clients. nodes is nil for a group of clients
+// alone, which only clients with regions may form.
 func (r *reader) splitClients(group *node) (nodes *node, clients []int) {
 	items := group.items
 	if group.kind == scalar {
@@ -24,6 +27,10 @@ func (r *reader) splitClients(group *node) (nodes *node, clients []int) {
 	}
 	nodes = &node{kind: list, pos: group.pos, name: group.name}
 	for _, item := range items {
+		if ofRegion := r.clientsOfBareRegion(item.text); ofRegion != nil {
+			clients = lists.AppendNew(clients, ofRegion...)
+			continue
+		}
 		if !r.namesClients(item.text) {
 			nodes.items = append(nodes.items, item)
 			continue
@@ -35,17 +42,30 @@ func (r *reader) splitClients(group *node) (nodes *node, clients []int) {
 			clients = append(clients, number)
 		}
 	}
-	switch len(nodes.items) {
-	case len(items):
+	switch {
+	case len(nodes.items) == len(items):
 		return group, nil
-	case 0:
+	case len(nodes.items) > 0:
+	case r.to.ClientRegions() != nil:
+		return nil, clients
+	default:
 		r.on(group, "a group needs a node, as in [leader, c1]; to disconnect the clients, write cut: {from: clients}")
 		nodes.kind = 0
 	}
 	return nodes, clients
 }
 
+// client reads a client that sends requests, or the word for all clients.
 func (r *reader) client(n *node) (number int, ok bool) {
+	number, ok = r.clientNumber(n)
+	if ok && number != otherClients && r.to.Clients.Every == 0 && r.to.ClientRegions() == nil {
+		r.on(n, "%s sends nothing at a rate of 0/s; for the clients of a burst, write clients", n.text)
+		return 0, false
+	}
+	return number, ok
+}
+
+func (r *reader) clientNumber(n *node) (number int, ok bool) {
 	c := &r.to.Clients
 	number, err := strconv.Atoi(n.text[1:])
 	switch {
@@ -55,16 +75,15 @@ func (r *reader) client(n *node) (number int, ok bool) {
 		return otherClients, true
 	case err != nil || number < 1 || number > c.Count:
 		r.on(n, "there is no client %s; clients.count is %d, and the first is c1", quote(n.text), c.Count)
-	case c.Every == 0:
-		r.on(n, "%s sends nothing at a rate of 0/s; for the clients of a burst, write clients", n.text)
 	default:
 		return number, true
 	}
 	return 0, false
 }
 
-// placeClients sets the clients of each group. Once a group names a client, `rest` includes the others.
-func (p *Partition) placeClients(clients [][]int) {
+// placeClients sets the clients of each group. Once a group names a client, `rest` includes the others, unless they
+// have regions to follow.
+func (p *Partition) placeClients(clients [][]int, inRegions bool) {
 	named := slices.Concat(clients...)
 	if len(named) == 0 {
 		return
@@ -73,7 +92,7 @@ func (p *Partition) placeClients(clients [][]int) {
 	for i, group := range p.Groups {
 		parts := Parts(group)
 		hasRest := slices.ContainsFunc(parts, func(s Selector) bool { return s.Kind == SelRest })
-		if hasRest && !slices.Contains(named, otherClients) {
+		if hasRest && !inRegions && !slices.Contains(named, otherClients) {
 			clients[i] = append(clients[i], otherClients)
 		}
 		if len(clients[i]) > 0 { // as it is formatted
@@ -95,7 +114,10 @@ func (p Partition) format() string {
 	for i, group := range p.Groups {
 		text := group.String()
 		if i < len(p.Clients) && len(p.Clients[i]) > 0 {
-			names := []string{strings.Trim(text, "[]")}
+			var names []string
+			if len(Parts(group)) > 0 {
+				names = append(names, strings.Trim(text, "[]"))
+			}
 			for _, number := range p.Clients[i] {
 				names = append(names, ClientName(number))
 			}

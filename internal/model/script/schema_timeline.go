@@ -217,11 +217,6 @@ func awaitSchema() *jsonschema.Schema {
 	return s
 }
 
-// namesSchema is one node, or several, by name.
-func namesSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{matching(nodePattern), listOf(matching(nodePattern), 1)}}
-}
-
 func repeatSchema() *jsonschema.Schema {
 	s := object("A group of entries that repeats.",
 		property{"repeat", "The number of rounds.", whole(1, mostEntries)},

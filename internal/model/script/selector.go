@@ -158,8 +158,8 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 	if awaited, ok := r.awaitedSelector(n, s); ok {
 		return awaited, true
 	}
-	if name, found := strings.CutPrefix(s, "region("); found && strings.HasSuffix(name, ")") {
-		return r.regionSelector(n, strings.TrimSuffix(name, ")"))
+	if name, isRegion := regionName(s); isRegion {
+		return r.regionSelector(n, name)
 	}
 	if slices.ContainsFunc(r.definedRegions(), func(region Region) bool { return region.Name == s }) {
 		r.on(n, "%s is a region; write region(%s) to select its nodes", s, s)
@@ -170,7 +170,8 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 		return Selector{}, false
 	}
 	if r.namesClients(s) {
-		r.on(n, "only a partition can name a single client, as in partition: [[leader, c1], rest]")
+		r.on(n, "only a partition, a region or a limit on requests can name a single client, "+
+			"as in partition: [[leader, c1], rest]")
 		return Selector{}, false
 	}
 	r.on(n, "unknown selector %s; %s", quote(s), r.insteadOfSelector(s))

@@ -281,12 +281,17 @@ func (r *reader) partition(n *node) (Action, bool) {
 	var clients [][]int
 	for _, item := range items {
 		nodes, own := r.splitClients(item)
+		clients = append(clients, own)
+		if nodes == nil {
+			p.Groups, groups = append(p.Groups, Selector{Kind: SelList}), append(groups, nil)
+			continue
+		}
 		group, picks, sound := r.picks(nodes)
-		ok, clients = ok && sound, append(clients, own)
+		ok = ok && sound
 		p.Groups = append(p.Groups, group)
 		groups = append(groups, picks)
 	}
-	p.placeClients(clients)
+	p.placeClients(clients, r.to.ClientRegions() != nil)
 	if single := (Selector{Kind: SelList, List: p.Groups}); ok && r.partsSingleNodes(p.Groups) {
 		r.notice(n, "%v also separates these nodes from each other; to keep them together, write [%v, rest]", single, single)
 	}
@@ -318,14 +323,15 @@ func (r *reader) overlap(items []*node, groups [][]pick) bool {
 			holders[p.String()] = append(earlier, g)
 		}
 		for other, count := range shared {
-			if count == min(len(group), len(groups[other])) {
+			if count > 0 && count == min(len(group), len(groups[other])) {
 				r.on(items[g], "one of groups %d and %d contains the other, so nothing separates them; "+
 					"for a bridge n3, write [[n1, n3], [n2, n3]]", other+1, g+1)
 				return false
 			}
 		}
 	}
-	return r.distinct(picked)
+	// A single pick is beside a group of clients alone, where rest may stand for every node.
+	return len(picked) == 1 || r.distinct(picked)
 }
 
 // partsSingleNodes says whether a partition names single nodes, and not all there are.

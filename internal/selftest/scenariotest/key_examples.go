@@ -250,6 +250,7 @@ func addExpectations(examples map[string]string) {
 		{"snapshot_idle", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_idle: 7s>>"},
 		{"snapshot_requested", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_requested: true>>"},
 		{"subject", `elections: "> 99"<<|, subject: another>>`},
+		{"seeds", `elections: "> 99"<<|, seeds: 50%>>`},
 		{"of", "leader: elected, within: {terms: 1}, of: <<restart|heal>>"},
 		{"within.terms", "<<always: safety|leader: elected, within: {terms: 1}, of: restart>>"},
 	} {
