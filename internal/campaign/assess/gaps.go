@@ -119,7 +119,8 @@ func (a *Assessment) addSteps(l *gapList) {
 	}
 	var measured []measurement
 	for _, row := range a.Rows {
-		for _, g := range slices.Concat(row.Account.IdleGaps(), row.Account.StepGaps(nil), row.StateGaps()) {
+		own := slices.Concat(row.goalGaps(), row.Account.IdleGaps(), row.Account.StepGaps(nil), row.StateGaps())
+		for _, g := range own {
 			g.Scenario = row.Name
 			if len(a.Rows) > 1 {
 				g.Brief.What = row.Name + ", " + g.Brief.What

@@ -12,7 +12,7 @@ import (
 
 // This file converts the failures of go test, which another program reads, possibly in another directory.
 
-// FindingsOfTest returns a finding for each new cause and unreached state of one test. A user's file, whose path is
+// FindingsOfTest returns a finding for each new cause and shortfall of one test. A user's file, whose path is
 // relative to root, gets its absolute path.
 func FindingsOfTest(campaign *assess.Runner, under *subject.Subject, root string) (all []*retest.Finding, err error) {
 	if root, err = filepath.Abs(root); err != nil {
@@ -31,8 +31,8 @@ func FindingsOfTest(campaign *assess.Runner, under *subject.Subject, root string
 			add(storedForm(campaign.Assessment, under, f.Shortest, f), f.File)
 		}
 	}
-	for _, u := range campaign.Unreached() {
-		add(retest.StateFinding(u), u.File)
+	for _, s := range campaign.Shortfalls() {
+		add(retest.FindingOf(s), s.File)
 	}
 	return all, nil
 }

@@ -43,7 +43,7 @@ func (r *Result) Open() []*retest.Finding {
 	var failing, gone []*retest.Finding
 	for _, f := range r.Findings {
 		switch {
-		case f.Passed, f.Runs[0].Symptom.Check == retest.StateCheck: // no single run shows an unreached state
+		case f.Passed, retest.IsShortfall(f.Runs[0].Symptom.Check): // no single run shows it
 		case f.Gone:
 			gone = append(gone, f)
 		default:

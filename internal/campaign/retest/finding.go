@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
@@ -69,6 +70,8 @@ type FailedRun struct {
 	Text, Base string
 	// Unfinished lists the kinds of membership change that the run had requested, but not completed.
 	Unfinished []string `json:",omitempty"`
+	// Seeds is set for a missed goal, to all the seeds that were counted.
+	Seeds script.Seeds `json:",omitempty"`
 	// Fingerprint is in hexadecimal, or "" if an earlier release saved the run.
 	Fingerprint string `json:",omitempty"`
 }
@@ -82,13 +85,21 @@ func RunOf(r *scenarios.Result, file scenarios.File, under *subject.Subject) Fai
 	}
 }
 
-// StateCheck is the check of a finding that is an unreached `sometimes` state. Its code names the state.
-const StateCheck = "sometimes"
+// StateCheck is the check of a finding that is an unreached `sometimes` state, and GoalCheck that of a goal that too
+// many seeds have missed. The code names the state or the goal.
+const (
+	StateCheck = string(obligation.Sometimes)
+	GoalCheck  = string(obligation.Goal)
+)
 
-// StateFinding returns the finding for a state that none of a file's seeds has reached.
-func StateFinding(u scenarios.Unreached) *Finding {
-	symptom := triage.Symptom{Verdict: scenarios.Violation, Check: StateCheck, Code: u.State, Line: triage.Unreached(u)}
-	run := FailedRun{RunID: assess.RunID{Path: u.File.Path}, Symptom: symptom, Text: TextOf(u.File, nil, 0)}
+// IsShortfall reports whether a check is that of an [assess.Shortfall], which no single run shows.
+func IsShortfall(check string) bool { return check == StateCheck || check == GoalCheck }
+
+// FindingOf returns the finding for a shortfall.
+func FindingOf(s assess.Shortfall) *Finding {
+	symptom := triage.Symptom{Verdict: scenarios.Violation, Check: string(s.Kind), Code: s.Name, Line: s.Line}
+	run := FailedRun{RunID: assess.RunID{Path: s.File.Path}, Symptom: symptom, Text: TextOf(s.File, nil, 0)}
+	run.Seeds = s.Seeds
 	return &Finding{Runs: []FailedRun{run}}
 }
 
@@ -176,6 +187,14 @@ type Example struct {
 	superseded bool
 	// unfinished is the [FailedRun].Unfinished of the old run, if it is known.
 	unfinished []string
+}
+
+// listSeeds makes the example repeat the seeds of a shortfall, or the file's own if seeds is nil.
+func (e *Example) listSeeds(seeds script.Seeds) {
+	e.Seeds, e.Listed, e.Once = nil, e.File.Scenario.Seeds, true
+	if seeds != nil {
+		e.Listed = seeds
+	}
 }
 
 // proves reports whether the example has to show the fix. Any other can only refute it.

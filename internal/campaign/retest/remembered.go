@@ -19,8 +19,8 @@ func (l *Loader) Remembered(stored *Finding) Finding {
 	if pinned && !f.Measured { // the other runs were of other scenarios
 		f.Rate = Rate{}
 	}
-	if e := &f.Examples[0]; f.Check == StateCheck && e.File.Scenario != nil {
-		e.Seeds, e.Listed, e.Once = nil, e.File.Scenario.Seeds, true
+	if e := &f.Examples[0]; IsShortfall(f.Check) && e.File.Scenario != nil {
+		e.listSeeds(first.Seeds)
 	}
 	for _, run := range append([]FailedRun{*f.Select("")}, f.Runs[1:]...) {
 		if run.RunID != first.RunID {
@@ -38,7 +38,7 @@ func (l *Loader) examplesOf(run *FailedRun) []Example {
 		return []Example{e.onlySaved(run, err)}
 	}
 	e.File, _ = l.pin(file, run.Seed)
-	if run.Symptom.Check == StateCheck { // any edit that makes a seed reach the state is a fix
+	if IsShortfall(run.Symptom.Check) { // any edit that makes the seeds reach the state or meet the goal is a fix
 		return []Example{e}
 	}
 	return e.withSaved(run, l.Subject)

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
 	"raftsim/internal/util/textfile"
@@ -142,6 +143,12 @@ type record struct {
 	// Failures is set if the run has several.
 	Failures  []recordedFailure
 	Unreached []struct{ File string }
+	Goals     []recordedGoal
+}
+
+type recordedGoal struct {
+	File, Goal, Seeds string
+	Outcome           scenarios.GoalOutcome
 }
 
 type recordedFailure struct {
@@ -182,6 +189,7 @@ func readRecords(path string, each func(*record) error) (err error) {
 func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
 	var all []Finding
 	var unreached []string
+	var goals []recordedGoal
 	leftOut, texts := map[string]bool{}, map[string]string{}
 	runs, passes := map[string]uint64{}, map[string]uint64{}
 	runOf := func(name string) *FailedRun { return &FailedRun{RunID: assess.RunID{Path: name}, Text: texts[name]} }
@@ -192,6 +200,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
 		for _, u := range r.Unreached {
 			unreached = append(unreached, u.File)
 		}
+		goals = append(goals, r.Goals...)
 		name := r.Path
 		if name == "" { // an earlier release printed only the command
 			name = cmdline.ScenarioOf(r.Replay)
@@ -264,7 +273,27 @@ func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
 		more, loadErr := l.failuresOfFile(name)
 		all, err = append(all, more...), cmp.Or(err, loadErr)
 	}
+	for _, g := range goals {
+		if g.Outcome == scenarios.GoalMissed {
+			one, loadErr := l.failureOfGoal(g)
+			all, err = append(all, one), cmp.Or(err, loadErr)
+		}
+	}
 	return all, err
+}
+
+func (l *Loader) failureOfGoal(g recordedGoal) (Finding, error) {
+	seeds, err := script.ParseSeeds(g.Seeds)
+	if err != nil {
+		return Finding{}, fmt.Errorf("the seeds of the goal %q: %w", g.Goal, err)
+	}
+	file, err := l.Scenario(g.File)
+	if err != nil {
+		return Finding{}, err
+	}
+	example := Example{File: file}
+	example.listSeeds(seeds)
+	return Finding{Check: GoalCheck, Code: g.Goal, Examples: []Example{example}}, nil
 }
 
 // maxSavedSeeds bounds the seeds that are kept of one scenario.

@@ -55,7 +55,8 @@ func KeepCommand(program, dir string, r *scenarios.Result) string {
 // violation. Go has already compiled the test, so that takes one build, whereas a program's replay takes two. It
 // returns "" for a failure that a repetition cannot explain.
 func explainCommand(subtest, seedFlag string, r *scenarios.Result) string {
-	if verdict.ShrinkCommand(r).Verb == "" {
+	missedShare := r.Property == "" // by itself, that seed passes the test
+	if missedShare || verdict.ShrinkCommand(r).Verb == "" {
 		return ""
 	}
 	command := TestCommand(subtest, seedFlag, r.Seed)

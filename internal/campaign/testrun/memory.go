@@ -73,7 +73,7 @@ func (r *Runner) remember(t *testing.T, campaign *assess.Runner) (saveAgain func
 // add merges the built-in tests that fail with one cause. Each of the user's files can be fixed by itself.
 func (m *Memory) add(f *retest.Finding) {
 	mergeable := func(f *retest.Finding) bool {
-		return !filepath.IsAbs(f.Runs[0].Path) && f.Runs[0].Symptom.Check != retest.StateCheck
+		return !filepath.IsAbs(f.Runs[0].Path) && !retest.IsShortfall(f.Runs[0].Symptom.Check)
 	}
 	for _, earlier := range m.findings {
 		if mergeable(earlier) && mergeable(f) && earlier.HasCause(f.Runs[0].Symptom) {

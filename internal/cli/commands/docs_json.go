@@ -93,6 +93,9 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 		"hidden_by names a rule of hidden-gaps."},
 	{"unmet", "In the last record: the gaps that some run had to close, which make the command inconclusive."},
 	{"unreached", "In the last record: each sometimes state that no seed reached, which fails the command."},
+	{"readings", "For each limit on a leader, a count or a measurement: the goal, its figure, and whether it was missed."},
+	{"goals", "In the last record: each limit with a share of the seeds, its counts, and its outcome, which is met, " +
+		"missed or undecided."},
 	{"assertions", "The tallies of assertions and workload commands."},
 	{"virtual_s, wall_s, events, commits, elections, term, ops, ops_unknown", "The size of the run."},
 	{"first_leader_s, leaderless_s, failover_s, downtime_s, split_votes, unrecovered", "Outages, as in sweep."},

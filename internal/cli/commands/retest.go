@@ -238,6 +238,10 @@ func printEvidence(s console.Streams, saved *retest.Finding, r *retest.Result) {
 		s.Printf("  %s, and the state was reached\n", r.Tally())
 		return
 	}
+	if saved.Check == retest.GoalCheck {
+		s.Printf("  %s, and the goal was met\n", r.Tally())
+		return
+	}
 	s.Printf("  %s; the situation arose in %d\n", r.Tally(), r.Provoked)
 	hint := "; --failed gives the old build's rate"
 	if saved.Rate.Known() {

@@ -127,6 +127,7 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 		}
 	}
 	t := render.NewTable([]scenarios.File{file})
+	t.CountGoals(nil)
 	done := 0
 	interrupted := false
 	for seed := range seeds.All() {
@@ -162,6 +163,10 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 	if !f.json {
 		t.Print(s)
 		render.PrintAvailability(s, "", &t.Account().Availability)
+	}
+	t.PrintMetGoals(s)
+	for _, short := range t.Shortfalls() {
+		s.Printf("%s\n", short.Line)
 	}
 	t.PrintUntold(s)
 	s.Sayf("%v with real nodes (raftsim run checks them): %s\n", obligation.NotShown, strings.Join(live.Unwatched(), ", "))

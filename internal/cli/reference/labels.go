@@ -57,6 +57,7 @@ func Labels() Table {
 			{"five safety properties", "Those of the paper's Figure 3: election-safety, leader-append-only, " +
 				"log-matching, leader-completeness and state-machine-safety."},
 			{"linearizable", "Each operation seems to take effect at one moment between its request and its response."},
+			{"met, missed", "A limit that only a share of the seeds must meet, and how many have missed it."},
 			{"available", "What a written scenario's cluster did since its first leader. Each figure is from the run in " +
 				"which it was worst, and t= marks a moment."},
 			{"longest without a write", "The longest time in which clients waited and no write was acknowledged. " +

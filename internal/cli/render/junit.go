@@ -215,9 +215,12 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 			c.Output = strings.TrimSpace(fmt.Sprintf("available: %v\n%s", &a.Availability, c.Output))
 		}
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
-		for _, missed := range r.Unreached() {
+		for _, line := range r.MetGoals() {
+			c.Output = strings.TrimSpace(c.Output + "\nmet: " + line)
+		}
+		for _, short := range r.Shortfalls() {
 			worst = scenarios.Violation
-			text += triage.Unreached(missed) + "\n"
+			text += shortfallText(s, m, &short) + "\n"
 		}
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")

@@ -52,8 +52,8 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) []*retest.Fin
 		return nil
 	}
 	found := recall.FindingsOfRuns(r.campaign.Assessment, r.s.Subject)
-	for _, u := range r.campaign.Unreached() {
-		found = append(found, retest.StateFinding(u))
+	for _, short := range r.campaign.Shortfalls() {
+		found = append(found, retest.FindingOf(short))
 	}
 	for _, f := range found {
 		f.Reported = true

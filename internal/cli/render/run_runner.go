@@ -131,6 +131,9 @@ func (r *Runner) Finish() {
 		for _, u := range r.campaign.Unreached() {
 			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})
 		}
+		for _, row := range r.table.Rows {
+			r.latest.Goals = append(r.latest.Goals, goalRecords(r.s, r.f.Mutant, row)...)
+		}
 	}
 	r.printLatest()
 	r.progress.Stop()

@@ -32,7 +32,7 @@ func runSweepOf(t *testing.T, raft *subject.Subject, name string, seeds uint64, 
 		axes[i], err = ParseAxis(text)
 		require.NoError(t, err)
 	}
-	s, err := New(base, axes, script.Seeds{{First: 1, Last: seeds}})
+	s, err := New(base, nil, axes, script.Seeds{{First: 1, Last: seeds}})
 	require.NoError(t, err)
 	for _, c := range s.Combinations {
 		require.NoError(t, c.Run(t.Context(), o, nil, func(scenarios.Result) {}))
