@@ -427,6 +427,10 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	line = strings.Replace(line, "../raftsim", d.root, 1)
 	line = strings.Replace(line, "raftsim run internal/", "raftsim run "+d.root+"/internal/", 1)
 	line = strings.Replace(line, " examples/scenario/", " "+d.root+"/examples/scenario/", 1)
+	line = strings.Replace(line, " examples/goals", " "+d.root+"/examples/goals", 1)
+	if strings.HasSuffix(line, " scenarios/") { // a clone has that directory
+		require.NoError(t, os.MkdirAll(filepath.Join(d.dir, "scenarios"), 0o777))
+	}
 	scenario := scenarioTest.FindStringSubmatch(line)
 	if scenario != nil {
 		line += fmt.Sprintf(" -v -exec 'env -C %s/scenarios'", d.dir)
