@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/scenarios"
@@ -63,6 +64,34 @@ func withoutEmptyColumns(rows [][]string) [][]string {
 		}
 	}
 	return rows
+}
+
+// splitTable divides the columns of a table among as many tables as it takes to stay within a width. Each starts with
+// the same fixed columns, and has at least one more if there are any.
+func splitTable(rows [][]string, fixed, width int) (tables [][][]string) {
+	widthOf := func(from, to int) (sum int) {
+		for column := from; column < to; column++ {
+			widest := 0
+			for _, row := range rows {
+				widest = max(widest, utf8.RuneCountInString(row[column]))
+			}
+			sum += widest + 2 // the space before it
+		}
+		return sum
+	}
+	columns := len(rows[0])
+	for from := fixed; from < columns || tables == nil; {
+		to := min(from+1, columns)
+		for to < columns && widthOf(0, fixed)+widthOf(from, to+1) <= width {
+			to++
+		}
+		var table [][]string
+		for _, row := range rows {
+			table = append(table, slices.Concat(row[:fixed], row[from:to]))
+		}
+		tables, from = append(tables, table), to
+	}
+	return tables
 }
 
 // Table returns a header and a row of statistics for each metric.
