@@ -5,10 +5,10 @@
 //
 // A [Mutant] is a small patch file. A [Checkout] finds and builds it, and a [Hunter] tests it:
 //
-//	c, err := mutants.Open(".")
+//	c, err := mutation.Open(".")
 //	m, err := c.Find("quorum-third")
-//	worlds, err := mutants.Worlds()
-//	score, err := (&mutants.Hunter{Checkout: c, Worlds: worlds, Hunts: 10}).Hunt(ctx, m)
+//	worlds, err := mutation.Worlds()
+//	score, err := (&mutation.Hunter{Checkout: c, Worlds: worlds, Hunts: 10}).Hunt(ctx, m)
 //
 // # File format
 //

@@ -15,6 +15,7 @@ func Glossary() Table {
 			{"run", "One execution of a scenario."},
 			{"seed", "The number that determines every random choice of a run."},
 			{"goal", "One limit of an expectation on a leader, a count or a measurement."},
+			{"obligation", "Something that a pass requires, such as the evidence for an expectation."},
 			{"fault", "An event that raftsim injects, such as a crash, a partition or a slow disk."},
 			{"check", "One property that raftsim verifies, such as log-matching."},
 			{"failure", "One way in which a run failed a check. Its cause is a bug, or an expectation that is too strict."},

@@ -105,7 +105,7 @@ func NeedsHealthcheck(condition string) bool { return condition == Healthy || co
 type Healthcheck struct {
 	script.Position
 	Command     []Template    `key:"command,required" doc:"Program and arguments. Exit code 0 means healthy."`
-	Interval    time.Duration `key:"interval" doc:"Time between checks. Default: 30s."`
+	Interval    time.Duration `key:"interval" doc:"Time of one retry. Default: 30s. Checks are at most 1s apart."`
 	Timeout     time.Duration `key:"timeout" doc:"Time after which a check has failed. Default: 30s."`
 	Retries     int           `key:"retries" doc:"Intervals after which the host is unhealthy. Default: 3."`
 	StartPeriod time.Duration `key:"start_period" doc:"Time before the retries begin."`
