@@ -302,6 +302,9 @@ type Run = verdict.Run
 //	// Assertions holds the outcomes of the assertions that programs reported, and of the workload's commands.
 //	Assertions assertion.Summary
 //
+//	// Readings has the run's figure for each goal. A miss of an expectation with `seeds` shows only here.
+//	Readings []Reading
+//
 //	// Reached lists the file's `sometimes` states that this run reached, in file order.
 //	Reached []string
 //
