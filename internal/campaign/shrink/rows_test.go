@@ -164,8 +164,12 @@ func (t rowTest) timedCheck(c script.Check, item, when string) {
 		if c.Key == "leader" {
 			text = "expect: {leader: stepped-down, " + when
 		}
-		renumbered := shrink.WithoutNode(t.parse(text+", on: n3}").Scenario, 1)
-		require.Contains(t, string(script.Format(renumbered)), "on: [n2]")
+		on, want := "n3", "on: [n2]"
+		if strings.HasPrefix(c.Key, "latency") || c.Key == "abandoned" {
+			on, want = "c1", "on: c1"
+		}
+		renumbered := shrink.WithoutNode(t.parse(text+", on: "+on+"}").Scenario, 1)
+		require.Contains(t, string(script.Format(renumbered)), want)
 	}
 }
 

@@ -263,6 +263,9 @@ func DescribeUnmet(o *obligation.Obligation) string {
 	if o.Kind == obligation.Command || o.Kind == obligation.Campaign {
 		return withStep(o.Reason, o.Remedy)
 	}
+	if o.Kind == obligation.Goal {
+		return o.Name + ": " + withStep(o.Reason, o.Remedy)
+	}
 	if o.Kind == obligation.Step {
 		return "no run has carried out " + o.Title("") + ": " + withStep(o.Reason, o.Remedy)
 	}

@@ -34,11 +34,12 @@ func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
 // buildLink applies the open faults to a configured link. home is the region of the clients at the end
 // [raftdef.None], or nil.
 func (p *Play) buildLink(home *script.Region, from, to raftdef.NodeID) linkBuilder {
-	b := p.configuredLink(home, from, to)
-	base, slot := b.link, linkSlot(from, to)
+	configured, slot := (*Play).configuredLink, linkSlot(from, to)
 	if home != nil {
-		slot = linkSlot(raftdef.None, raftdef.None)
+		configured, slot = (*Play).configuredClientLink, linkSlot(raftdef.None, raftdef.None)
 	}
+	b := configured(p, home, from, to)
+	base := b.link
 	for f, e := range p.timeline.layers(slot) {
 		if e == nil {
 			b.addValue(f)

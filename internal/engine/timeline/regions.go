@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/fault"
@@ -33,6 +34,25 @@ func (p *Play) placeClient(c sim.ClientID) {
 			return p.forClients(b.finish())
 		},
 	})
+}
+
+// configuredClientLink is [Play.configuredLink] for the clients of a region. They reach a node elsewhere as well as the
+// best node of their region does, so the rules may name regions or single nodes.
+func (p *Play) configuredClientLink(home *script.Region, from, to raftdef.NodeID) linkBuilder {
+	if len(home.Nodes) == 0 || slices.Contains(home.Nodes, max(from, to)) {
+		return p.configuredLink(home, from, to)
+	}
+	through := func(id raftdef.NodeID) (_, _ raftdef.NodeID) { return cmp.Or(from, id), cmp.Or(to, id) }
+	link := func(id raftdef.NodeID) sim.Link {
+		from, to := through(id)
+		return ConfiguredLink(p, from, to)
+	}
+	best := slices.MinFunc(home.Nodes, func(a, b raftdef.NodeID) int {
+		one, other := link(a), link(b)
+		return cmp.Or(cmp.Compare(one.Loss, other.Loss), cmp.Compare(one.Latency.Max, other.Latency.Max))
+	})
+	from, to = through(best)
+	return p.configuredLink(nil, from, to)
 }
 
 // includes reports whether some nodes include a node or, for [raftdef.None], the clients of a region. home may be nil.

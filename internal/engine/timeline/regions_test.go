@@ -3,6 +3,7 @@ package timeline_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -105,6 +106,13 @@ func TestClientsShareOnlyTheFaultsOfTheirWholeRegion(t *testing.T) {
 		require.NoError(t, err, fault)
 		require.Equal(t, fingerprint, formatted.Run(1, scenarios.Options{}).Fingerprint, fault)
 	}
+}
+
+func TestLinksOfSingleNodesCarryTheClientsOfTheirRegion(t *testing.T) {
+	text := strings.Replace(inRegions, "{between: [east, west], latency: 10ms}",
+		"{between: [n1, n3], latency: 18ms}\n    - {between: [n2, n3], latency: 12ms}", 1)
+	all, _ := runWithHops(t, scenariotest.Parse(t, text))
+	require.Equal(t, []int64{2, 30, 40, 60}, all.roundTrips(4, time.Second, 4*time.Second), "c2 is as close as n4")
 }
 
 func TestBurstsTakeTheRegionsInTurn(t *testing.T) {

@@ -102,7 +102,8 @@ func TestFailedChoicesAreCited(t *testing.T) {
 	for expect, want := range map[string]string{
 		"after: a, by: 1s, leader: [n2, n3]": "one of n2 and n3 to lead at 1s after the await a (t=1.000s), but n1",
 		`by: 3s, lag: "< 5", on: n3`:         "a lag < 5 on n3 at 3s, but n3",
-		`latency: {get: {p99: "< 1ms"}}`:     "p99 get latency < 1ms, but",
+		`latency: {get: {p50: "< 1ms"}}`:     "p50 get latency < 1ms, but",
+		`latency: "< 1ms", on: c2`:           "max latency < 1ms on c2, but",
 		"never: leader-elected":              "never to reach the state leader-elected, but",
 	} {
 		assert.Contains(t, runUserFile(t, text+"expect: {"+expect+"}").Detail, ": expected "+want)

@@ -169,3 +169,23 @@ expect: {latency: {p50: "< 90ms"}}`, scenarios.Options{})
 	require.Equal(t, "timing/latency", r.ID)
 	require.GreaterOrEqual(t, r.Measurements.LatencyP50, 100*time.Millisecond)
 }
+
+// Nearly every request is a get, so no put is in flight when the outage starts.
+func TestPercentileOfOneOperationCountsAnOutageThatBlocksAnother(t *testing.T) {
+	f := scenariotest.Parse(t, `
+duration: 20s
+clients: {count: 1, rate: 50/s, timeout: 10s, mix: {get: 90%, put: 10%}}
+timeline: [{during: 5s..10s, pause: all}]
+expect: {latency: {put: {p90: "< 500ms"}}}`)
+	for seed := range uint64(10) {
+		require.Equal(t, "timing/latency", f.Run(seed, scenarios.Options{}).ID, seed)
+	}
+}
+
+func TestImpatientClientsLowerNoPercentile(t *testing.T) {
+	for _, timeout := range []string{"200ms", "1s", "20s"} {
+		r := scenariotest.Play(t, "duration: 20s\nclients: {count: 1, timeout: "+timeout+"}\n"+
+			"timeline: [{during: 5s..15s, pause: all}]", scenarios.Options{})
+		require.Greater(t, r.Measurements.LatencyP99, 9*time.Second, timeout)
+	}
+}

@@ -407,7 +407,7 @@ func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration
 			continue
 		}
 		delete(waitingSince, o.Client)
-		if int(o.Client) > clients.Count || (w.Op != "" && w.Op != o.Op.String() && !gaveUp) {
+		if int(o.Client) > clients.Count || w.Limits[0].Percentile() == "max" {
 			continue
 		}
 		for due := max(start, window.start) + interval; due < min(end, window.end); due += interval {
