@@ -49,7 +49,9 @@ func (r *Row) UndecidedGoals() (plan obligation.Plan) {
 
 // needsGoals reports whether an undecided goal makes the row inconclusive. It is only a gap if the user has asked for
 // fewer seeds than the file has.
-func (r *Row) needsGoals() bool { return r.chosen || r.Runs >= r.File.Scenario.Seeds.Len() }
+func (r *Row) needsGoals() bool {
+	return len(r.goals) > 0 && (r.chosen || r.Runs >= r.File.Scenario.Seeds.Len())
+}
 
 // goalGaps lists the undecided goals that do not make the row inconclusive.
 func (r *Row) goalGaps() (gaps triage.Gaps) {

@@ -14,8 +14,6 @@ func Glossary() Table {
 			{"timeline", "A scenario's list of faults and other actions, each with its time or trigger."},
 			{"run", "One execution of a scenario."},
 			{"seed", "The number that determines every random choice of a run."},
-			{"goal", "One limit of an expectation on a leader, a count or a measurement."},
-			{"obligation", "Something that a pass requires, such as the evidence for an expectation."},
 			{"fault", "An event that raftsim injects, such as a crash, a partition or a slow disk."},
 			{"check", "One property that raftsim verifies, such as log-matching."},
 			{"failure", "One way in which a run failed a check. Its cause is a bug, or an expectation that is too strict."},
@@ -46,6 +44,8 @@ func FurtherTerms() Table {
 			{"case", "One of five basic scenarios that are fitted to the subject, such as cases/leader-failure."},
 			{"settle, settled", "After its duration, a run continues without the clients until the cluster is quiet, or " +
 				"until the bound of progress has passed. The expectations of the end are checked then."},
+			{"goal", "One limit of an expectation on a leader, a count or a measurement."},
+			{"obligation", "Something that a pass requires, such as the evidence for an expectation."},
 			{"audit", "The end of a run, at which all nodes lose power and must show that they have kept their data."},
 			{"crash point", "A moment between two file operations at which raftsim cuts a node's power."},
 			{"interruption", "A run with one fault in the middle of an activity such as a join or a write."},

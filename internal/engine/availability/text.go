@@ -105,7 +105,7 @@ func (s *Summary) requests(brief bool) (clauses []string) {
 	if s.Answered == 0 && s.Requests > 0 {
 		clauses = append(clauses, "no request answered")
 	} else if f.LatencyMax.Value > 0 {
-		median := s.bound("", "up to ") + length(max(f.LatencyP50.Value, f.CorrectedP50.Value))
+		median := s.bound("", "up to ") + length(f.LatencyP50.Value)
 		clauses = append(clauses, fmt.Sprintf("slowest request %s (median %s)", length(f.LatencyMax.Value), median))
 	}
 	return clauses
