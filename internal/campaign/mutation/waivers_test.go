@@ -29,7 +29,7 @@ var keepData = []string{
 	"snapshot-before-its-term", // nothing is acknowledged before the term is durable
 	// These only delay a node's step to a later term.
 	"reply-term-ignored", "vote-reply-term-ignored", "stale-log-keeps-term",
-	"stale-snapshot-installed", // a snapshot holds committed entries, whoever sends it
+	"stale-snapshot-installed", // a snapshot holds committed entries, from any sender
 }
 
 // rejectedAfterAll is the code of a write that may take effect although its client is told that it has failed.
