@@ -35,14 +35,15 @@ func checkApplies(t *testing.T, c *mutation.Checkout, m *mutation.Mutant) {
 	})
 }
 
+// In the switched build, a mutant could rely on a declaration or an import of another one.
 func TestShippedMutantsCompile(t *testing.T) {
-	tier.Require(t, tier.CI)
+	requireTier(t, tier.CI)
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	k, err := c.Compiler(t.Context())
 	require.NoError(t, err)
-	for _, m := range append(all, unmended(t, c)...) {
+	for _, m := range slices.Concat(all, unmended(t, c), mutantsIn(t, c, clausesDir)) {
 		require.NoError(t, k.Check(m))
 	}
 }

@@ -44,8 +44,7 @@ func TestClauseMutantsApply(t *testing.T) {
 	for _, b := range listed {
 		checkApplies(t, c, findClauseMutant(t, c, b))
 	}
-	files, err := mutation.Dir(filepath.Join(c.Root, mutation.Folder, "clauses"))
-	require.NoError(t, err)
+	files := mutantsIn(t, c, clausesDir)
 	require.Subset(t, slices.Collect(maps.Keys(listed)), namesOf(files), "each file needs a row in the table")
 }
 
@@ -78,7 +77,7 @@ func runRule(t *testing.T, raftsim, file, seed string) (run ruleRun) {
 	return run
 }
 
-// A run in which the mutant survives must not leave the rule held. `make clauses` builds every mutant.
+// A run in which the mutant survives must not leave the rule held. `make clauses` runs every mutant.
 func TestClauseMutantsBreakTheirRules(t *testing.T) {
 	requireTier(t, tier.CI)
 	c, breaches := open(t), clauseMutants()

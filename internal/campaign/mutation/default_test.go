@@ -1,6 +1,7 @@
 package mutation_test
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,35 +27,45 @@ var defaultParts = []string{
 	"-test.run=^TestScenarios$",
 }
 
-// The mutants of scenarios/regressions have their own test, in which their scenarios get only the first seeds.
-func TestPlainGoTestCatchesEveryMutant(t *testing.T) {
+// switchedSuite returns the built-in mutants and those of the clauses, and a function that runs a part of go test
+// ./scenarios with one of them. That function skips its test without -every. edits replaces files of the checkout.
+func switchedSuite(
+	t *testing.T, edits map[string][]byte,
+) ([]*mutation.Mutant, func(t *testing.T, mutant, args string) ([]byte, error)) {
 	requireTier(t, tier.CI)
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	clauses, err := mutation.Dir(filepath.Join(c.Root, mutation.Folder, "clauses"))
-	require.NoError(t, err)
-	all = append(all, clauses...)
+	all = append(all, mutantsIn(t, c, clausesDir)...)
 	program := filepath.Join(t.TempDir(), "scenarios.test")
 	build := sync.OnceValue(func() error {
 		files, err := switched.Files(c.Root, all)
 		if err != nil {
 			return err
 		}
+		maps.Copy(files, edits)
 		return c.BuildTests(t.Context(), "scenarios", files, program)
 	})
+	return all, func(t *testing.T, mutant, args string) ([]byte, error) {
+		if !*every {
+			t.Skip("builds and runs go test ./scenarios: go test ./internal/campaign/mutation -every")
+		}
+		require.NoError(t, build())
+		cmd := exec.CommandContext(t.Context(), program, append(strings.Fields(args), "-test.failfast")...)
+		cmd.Dir = filepath.Join(c.Root, "scenarios")
+		cmd.Env = append(os.Environ(), switched.Variable+"="+mutant, recall.Variable+"=off")
+		return cmd.CombinedOutput()
+	}
+}
+
+// The mutants of scenarios/regressions have their own test, in which their scenarios get only the first seeds.
+func TestPlainGoTestCatchesEveryMutant(t *testing.T) {
+	all, run := switchedSuite(t, nil)
 	const control = "unmutated"
 	for _, name := range append(namesOf(all), control) {
 		t.Run(name, func(t *testing.T) {
-			if !*every {
-				t.Skip("builds and runs go test ./scenarios: go test ./internal/campaign/mutation -every")
-			}
-			require.NoError(t, build())
 			caught := slices.ContainsFunc(defaultParts, func(args string) bool {
-				cmd := exec.CommandContext(t.Context(), program, append(strings.Fields(args), "-test.failfast")...)
-				cmd.Dir = filepath.Join(c.Root, "scenarios")
-				cmd.Env = append(os.Environ(), switched.Variable+"="+name, recall.Variable+"=off")
-				out, err := cmd.CombinedOutput()
+				out, err := run(t, name, args)
 				_, summary, failed := strings.Cut(string(out), "\nRaft failed ")
 				t.Log(args, err, summary)
 				return failed // a changed budget is no catch

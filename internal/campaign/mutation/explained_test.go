@@ -52,7 +52,6 @@ func requireTier(t *testing.T, needed tier.Tier) {
 func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 	requireTier(t, tier.CI)
 	c := open(t)
-	c.UsePrebuilt(switchedOn(t)) // TestStoredRunsCatchEveryMutant covers the separate builds
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	for _, name := range explainedByDefault {

@@ -180,15 +180,13 @@ func caught(t *testing.T, name, property string, h mutation.Hunter) {
 	t.Logf("%s after %d seeds: %s", m.Name, score.SeedsMedian, score.Replay)
 }
 
-// open returns the checkout that the test is in. Only -every builds each built-in mutant by itself, as --mutant does.
+// open returns the checkout that the test is in. Its own mutants share one build.
 func open(t *testing.T) *mutation.Checkout {
 	t.Helper()
 	require.NoError(t, testcache.DependOnModule())
 	c, err := mutation.Open(".")
 	require.NoError(t, err)
 	c.Freeze()
-	if !*every {
-		c.UsePrebuilt(switchedOn(t))
-	}
+	c.UsePrebuilt(switchedOn(t, c))
 	return c
 }

@@ -108,7 +108,6 @@ var reportData = regexp.MustCompile(`(?s)<script type="application/json" id="dat
 func TestAccountsShowThePremisesOfTheirHeadlines(t *testing.T) {
 	requireTier(t, tier.CI)
 	c := open(t)
-	c.UsePrebuilt(switchedOn(t))
 	all, err := c.Shipped()
 	require.NoError(t, err)
 	reasons := map[string]int{}

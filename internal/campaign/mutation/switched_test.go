@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -16,19 +17,37 @@ import (
 	"raftsim/internal/util/tier"
 )
 
+// clausesDir has the mutants of the paper's clauses, relative to a checkout.
+const clausesDir = mutation.Folder + "/clauses"
+
+func mutantsIn(t *testing.T, c *mutation.Checkout, dir string) []*mutation.Mutant {
+	t.Helper()
+	all, err := mutation.Dir(filepath.Join(c.Root, dir))
+	require.NoError(t, err)
+	return all
+}
+
 var switchedCommand = sync.OnceValues(func() (string, error) {
 	c, err := mutation.Open(".")
 	if err != nil {
 		return "", err
 	}
-	return switched.Command(context.Background(), c)
+	clauses, err := mutation.Dir(filepath.Join(c.Root, clausesDir))
+	if err != nil {
+		return "", err
+	}
+	reverts, err := mutation.Dir(filepath.Join(c.Root, "scenarios", regressions))
+	if err != nil {
+		return "", err
+	}
+	return switched.Command(context.Background(), c, append(clauses, reverts...)...)
 })
 
-// switchedOn returns a function that writes a script which runs the switched build with a built-in mutant. For any
-// other mutant, the function returns "".
-func switchedOn(t *testing.T) func(*mutation.Mutant) (string, error) {
+// switchedOn returns a function that writes a script which runs the switched build with a mutant below scenarios. For
+// any other mutant, the function returns "".
+func switchedOn(t *testing.T, c *mutation.Checkout) func(*mutation.Mutant) (string, error) {
 	return func(m *mutation.Mutant) (string, error) {
-		if m.Argument != m.Name {
+		if !strings.HasPrefix(m.Path, filepath.Join(c.Root, "scenarios")) {
 			return "", nil
 		}
 		command, err := switchedCommand()

@@ -2,25 +2,16 @@ package mutation_test
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/campaign/recall"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/variant"
-	"raftsim/internal/selftest/switched"
-	"raftsim/internal/util/tier"
 )
 
 // keepData lists the mutants of safety checks that can neither lose committed data nor break linearizability.
@@ -54,22 +45,7 @@ func waiveEverything() []byte {
 }
 
 func TestWaiversHideNoLossOfData(t *testing.T) {
-	requireTier(t, tier.CI)
-	c := open(t)
-	all, err := c.Shipped()
-	require.NoError(t, err)
-	clauses, err := mutation.Dir(filepath.Join(c.Root, mutation.Folder, "clauses"))
-	require.NoError(t, err)
-	all = append(all, clauses...)
-	program := filepath.Join(t.TempDir(), "scenarios.test")
-	build := sync.OnceValue(func() error {
-		files, err := switched.Files(c.Root, all)
-		if err != nil {
-			return err
-		}
-		files[variant.BuiltInFile] = waiveEverything()
-		return c.BuildTests(t.Context(), "scenarios", files, program)
-	})
+	all, run := switchedSuite(t, map[string][]byte{variant.BuiltInFile: waiveEverything()})
 	firstFailure := regexp.MustCompile(`Start with ([\w-]+)/([\w-]+)`)
 	parts := append([]string{"-test.run=^TestGenerated$/^fuzz$ -seeds=1..300"}, defaultParts...)
 	for _, m := range all {
@@ -78,15 +54,8 @@ func TestWaiversHideNoLossOfData(t *testing.T) {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
-			if !*every {
-				t.Skip("builds and runs go test ./scenarios: go test ./internal/campaign/mutation -every")
-			}
-			require.NoError(t, build())
 			caught := slices.ContainsFunc(parts, func(args string) bool {
-				cmd := exec.CommandContext(t.Context(), program, append(strings.Fields(args), "-test.failfast")...)
-				cmd.Dir = filepath.Join(c.Root, "scenarios")
-				cmd.Env = append(os.Environ(), switched.Variable+"="+m.Name, recall.Variable+"=off")
-				out, err := cmd.CombinedOutput()
+				out, err := run(t, m.Name, args)
 				first := firstFailure.FindStringSubmatch(string(out))
 				t.Log(args, err, first)
 				if first == nil {

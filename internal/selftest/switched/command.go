@@ -23,14 +23,14 @@ func addEdit(_ string, text []byte) ([]byte, error) {
 	return bytes.Replace(text, []byte(drawTimeout), []byte(edited+drawTimeout), 1), nil
 }
 
-// Command returns the path of a cached raftsim with all built-in mutants of a checkout. With [Variable] set, it behaves
-// like the build that --mutant makes, except for its line numbers.
-func Command(ctx context.Context, c *mutation.Checkout) (string, error) {
+// Command returns the path of a cached raftsim with all built-in mutants of a checkout, and further ones. With
+// [Variable] set, it behaves like the build that --mutant makes, except for its line numbers.
+func Command(ctx context.Context, c *mutation.Checkout, further ...*mutation.Mutant) (string, error) {
 	mutants, err := c.Shipped()
 	if err != nil {
 		return "", err
 	}
-	files, err := rewrittenFiles(c.Root, mutants, addEdit)
+	files, err := rewrittenFiles(c.Root, append(mutants, further...), addEdit)
 	if err != nil {
 		return "", err
 	}
