@@ -20,6 +20,7 @@ func TestWaiverOfAFailure(t *testing.T) {
 	require.Empty(t, savedFailure(t, "promises/election-late", failover).waiver(declared))
 	for id, name := range map[string]string{
 		"monotonic/commit-decreased":     "monotonic",
+		"election-safety/two-leaders":    "election-safety",
 		"promises/election-late":         capability.PromiseTimers,
 		"progress/successor-lags":        capability.PromiseTransfer,
 		"progress/removed-leader-leads":  capability.PromiseRemovedLeader,

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -115,6 +116,17 @@ func TestDeclaredGapIsAPass(t *testing.T) {
 			require.Equal(t, console.ExitPass, got.code, got.out+got.err)
 			require.Regexp(t, `(?s)not (tested|checked).*`+c.gap+`.*\nPASS `, got.out)
 		})
+	}
+}
+
+func TestWaivedSafetyPropertyIsAWarning(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "duration: 1s\nseeds: 1\nclients: {count: 1}"})
+	under := correctSubject()
+	under.Unjudged = []string{"committed-entries", "election-safety"}
+	for _, command := range []string{"run x.yaml", "replay x.yaml", "fuzz --count 2"} {
+		got := mysim(t, under, strings.Fields(command)...)
+		require.Equal(t, console.ExitPass, got.code, got.out+got.err)
+		require.Regexp(t, `(?s)safety is waived: election-safety\n.*\nPASS with 1 warning`, got.out)
 	}
 }
 
