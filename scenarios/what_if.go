@@ -61,10 +61,7 @@ func (f File) withAdded(under *subject.Subject, seed uint64, canceled func() err
 		return s, err
 	}
 	changed := *s
-	changed.Cluster.Names, changed.Timeline = read.Cluster.Names, slices.Clone(s.Timeline)
-	for _, e := range read.Timeline[len(s.Timeline):] {
-		e.Position = script.Position{}
-		changed.Timeline = append(changed.Timeline, e)
-	}
+	changed.Cluster.Names = read.Cluster.Names
+	changed.Timeline = slices.Concat(s.Timeline, read.Timeline[len(s.Timeline):])
 	return &changed, nil
 }

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,7 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
+	"raftsim/scenarios/subjects/small"
 	"raftsim/sim"
 )
 
@@ -115,6 +121,36 @@ func TestBranchingAndGoingBack(t *testing.T) {
 	require.Regexp(t, `^pass\n`, stepThrough(t, "", printed[1]))
 }
 
+// A branch passes or fails as if its file expected no violation, also after it was saved as a trace.
+func TestBranchOfAMinimalFile(t *testing.T) {
+	minimal := strings.Replace(splitVote, "elected}]", "elected}, {violates: leader-elected}]", 1)
+	path, trace := filepath.Join(t.TempDir(), "minimal.yaml"), filepath.Join(t.TempDir(), "trace.txt")
+	require.NoError(t, os.WriteFile(path, []byte(minimal), 0o600))
+	require.Contains(t, stepThrough(t, "g 1\n/are released\n! timeout: n1\n", path), "this branch: pass\n")
+
+	replay := func(args ...string) string {
+		var out strings.Builder
+		cmd := Command(console.Streams{Out: &out, Err: io.Discard, Still: true}, scenarios.Options{})
+		cmd.SetArgs(append(args, "--seed", "1"))
+		cmd.SilenceUsage, cmd.SilenceErrors = true, true
+		err := cmd.ExecuteContext(t.Context())
+		t.Log(args, err)
+		return out.String()
+	}
+	for entry, verdict := range map[string]string{
+		"{at: 150ms, timeout: n1}":         `PASS \(`,
+		"{at: 150ms, pause: n1, for: 1ms}": "FAIL: leader-elected",
+	} {
+		name := path + "@timeline.new=" + entry
+		require.Regexp(t, "\n"+verdict, replay(name))
+		require.NoError(t, os.WriteFile(trace, []byte(replay(name, "--trace")), 0o600))
+		require.Regexp(t, "\n"+verdict, replay(trace))
+	}
+	idle := replay(path + "@timeline.new={at: 150ms, timeout: n1}@timeline.new={at: 200ms, restart: n2}")
+	require.Regexp(t, `(?s)not tested: restart: .*\nINCONCLUSIVE`, idle)
+	require.NotRegexp(t, `line \d: restart|restart in line`, idle, "an added entry has no line")
+}
+
 // stepThrough returns the output of --step for seed 1 of a name.
 func stepThrough(t *testing.T, commands, name string) string {
 	t.Helper()
@@ -139,6 +175,47 @@ func TestBranchOfAGeneratedSeedOrATrace(t *testing.T) {
 		require.NotEqual(t, strconv.FormatUint(r.Events, 10), branch[2])
 		require.Contains(t, stepThrough(t, "", branch[1]), " of "+branch[2]+"]")
 	}
+}
+
+func TestNoBranchAfterTheDuration(t *testing.T) {
+	out := stepThrough(t, "g 99999\n! crash: n1\n", "rules/one-vote-per-term")
+	require.Contains(t, out, "cannot branch after the scenario's duration")
+	require.NotContains(t, out, "this branch")
+}
+
+// requireTimerRanges steps to a follower's first heartbeat and branches there. The subject sets only ticks or wake-ups,
+// so the stepper has to show when its election timer is due.
+func requireTimerRanges(t *testing.T, under *subject.Subject) {
+	var out strings.Builder
+	in := strings.NewReader("/receives AppendEntries from\n! crash: n1, for: 100ms\n")
+	cmd := Command(console.Streams{In: in, Out: &out, Err: &out, Still: true, Subject: under},
+		scenarios.Options{Subject: under})
+	cmd.SetArgs([]string{"basic-election", "--step", "--seed", "1"})
+	require.NoError(t, cmd.ExecuteContext(t.Context()))
+	screens := strings.Split(out.String(), stepHelp)
+	require.Len(t, screens, 4, out.String())
+	require.Regexp(t, `\n  in \S+s\.\.\S+s: the election timer of n\d is due\n`, screens[1])
+	require.Regexp(t, `(?s)n1 crashes\n.*this branch: `, screens[2])
+}
+
+func TestSteppingThroughATickingCore(t *testing.T) {
+	core := subject.Stepped[*small.Message]{Name: "small", New: small.New}
+	requireTimerRanges(t, core.Subject())
+}
+
+func TestSteppingThroughAServer(t *testing.T) {
+	tier.Require(t, tier.CI)
+	nativetest.Require(t)
+	const source = "../../selftest/testraft"
+	text, err := os.ReadFile(filepath.Join(source, "server.yaml"))
+	require.NoError(t, err)
+	dir := t.TempDir()
+	nativetest.Build(t, filepath.Join(dir, "testraft"), source)
+	path := filepath.Join(dir, "server.yaml")
+	require.NoError(t, os.WriteFile(path, text, 0o600))
+	under, err := server.Open(path)
+	require.NoError(t, err)
+	requireTimerRanges(t, under)
 }
 
 func TestStepShowsWhatCanHappenNext(t *testing.T) {

@@ -39,6 +39,9 @@ func (r *reader) timeline(n *node) {
 	r.within(entries)
 	slices.SortStableFunc(entries, func(a, b placed) int { return CompareEntries(a.Entry, b.Entry) })
 	for _, e := range entries {
+		if e.Added() { // [Rewrite] puts it into the line of another entry
+			e.Position.Line = 0
+		}
 		r.to.Timeline = append(r.to.Timeline, e.Entry)
 	}
 }
