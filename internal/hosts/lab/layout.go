@@ -25,6 +25,8 @@ type Solution struct {
 	module, goMod string
 	// rpcDir and persisterDir hold the packages that the harness replaces. The latter may be Dir.
 	rpcDir, persisterDir string
+	// neverReadsNil is set if that persister returns an empty slice where nothing was saved, as most do since 2021.
+	neverReadsNil bool
 	// own holds the student's files, including those of imported packages. course holds the tester's files in those
 	// packages, and codec those of labgob.
 	own, course, codec []*file
@@ -287,6 +289,7 @@ func (s *Solution) load(dir string, seen map[string]bool) error {
 	}
 	if s.persisterDir == "" && slices.ContainsFunc(files, isPersister) {
 		s.persisterDir = dir
+		s.neverReadsNil = files[slices.IndexFunc(files, isPersister)].declares("clone")
 	}
 	var imported []string
 	for _, f := range files {

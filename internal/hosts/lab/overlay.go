@@ -66,7 +66,7 @@ func (s *Solution) addHarness(o overlay) error {
 		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments,
 		server.ApplyPaceFile, server.ApplyPaceSize, server.ApplyPaceRequest,
 		s.watchesService(), capability.NeverSnapshot, capability.HandlerLimit,
-		t.decodesSaved, strings.Join(t.offered, " ")))
+		t.decodesSaved, strings.Join(t.offered, " "), s.neverReadsNil))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
 		{"rpc", s.rpcDir, "labrpc"}, {"dispatch", s.rpcDir, "labrpc"},
@@ -109,7 +109,7 @@ const (
 	readsBeforeMake, intCommands, offersSnapshots, ignoresCovered, convertsArguments = %v, %v, %v, %v, %v
 	applyPaceFile, applyPaceSize, applyPaceRequest = %q, %d, %q
 	checksApplies, neverSnapshot, handlerLimit = %v, %d, %d
-	decodesSaved, offeredFields = %v, %q
+	decodesSaved, offeredFields, neverReadsNil = %v, %q, %v
 )
 `
 

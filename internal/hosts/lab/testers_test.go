@@ -105,6 +105,18 @@ func TestHarnessAgreesWithTheTester(t *testing.T) {
 	}
 }
 
+// A solution may rely on either result.
+func TestEmptySnapshotIsNilOnlyIfTheCoursesIs(t *testing.T) {
+	tier.Require(t, tier.CI)
+	raftsim := buildCommand(t)
+	for clone, wrong := range map[string]string{"": "!= nil", "func clone() { undefined() }": "== nil"} {
+		root := layouts["6.5840"].write(t, "ends, persister = peers, p",
+			"ends, persister = peers, p; if s := p.ReadSnapshot(); len(s) == 0 && s "+wrong+" { panic(s) }")
+		writeFiles(t, root, map[string]string{"raft/persister.go": "package raft" + persisterStandIn + clone})
+		raftsim(t, 0, root, "run --seed 1 rules/power-failure")
+	}
+}
+
 func TestVariadicMakeAndReusedReply(t *testing.T) {
 	tier.Require(t, tier.CI)
 	const line = "run --details --seed 1 rules/power-failure"

@@ -11,12 +11,13 @@ import (
 type Persister struct {
 	mu                  raftsimSync.Mutex
 	raftstate, snapshot []byte
+	neverNil            bool
 	store               func(state, snapshot []byte)
 }
 
 // RaftsimPersister returns a persister with recovered contents. store must make a change durable, atomically.
-func RaftsimPersister(state, snapshot []byte, store func(state, snapshot []byte)) *Persister {
-	return &Persister{raftstate: state, snapshot: snapshot, store: store}
+func RaftsimPersister(state, snapshot []byte, neverNil bool, store func(state, snapshot []byte)) *Persister {
+	return &Persister{raftstate: state, snapshot: snapshot, neverNil: neverNil, store: store}
 }
 
 // replace keeps the contents of a part that is nil.
@@ -38,6 +39,9 @@ func (p *Persister) replace(state, snapshot *[]byte) {
 func (p *Persister) read(part *[]byte) []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.neverNil && *part == nil {
+		return []byte{}
+	}
 	return raftsimBytes.Clone(*part)
 }
 
