@@ -225,7 +225,8 @@ func (w *writer) leaderFailure() {
 
 func (w *writer) rapidTimeouts() {
 	step := 1
-	if w.under.Has(subject.SetTimeouts) && w.allows(subject.FaultTimeout) {
+	mayRetime := w.allows(subject.FaultCrash) || !w.under.Capabilities().Has(capability.RestartsToRetime)
+	if w.under.Has(subject.SetTimeouts) && w.allows(subject.FaultTimeout) && mayRetime {
 		step = w.shortenTimeouts(step)
 	} else if w.allows(subject.FaultClock) {
 		step = w.hurryClocks(step)
