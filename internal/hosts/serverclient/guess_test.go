@@ -3,6 +3,7 @@ package serverclient
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,6 +29,7 @@ service KV {
   rpc Bulk(Pairs) returns (Reply);
   rpc Get(Pair) returns (Reply);
   rpc WriteAll(stream Pair) returns (Reply);
+  rpc WriteEach(Pair) returns (stream Reply);
 }
 message Command { string command = 1; int64 client_id = 2; }
 message Pair { string key = 1; bytes value = 2; int32 ttl = 3; Op op = 4; }
@@ -53,7 +55,9 @@ func TestFieldOfAnUnknownTypeIsLeftOut(t *testing.T) {
 
 func TestGuessGRPC(t *testing.T) {
 	family := GuessWrites(guessSchema(t), nil, record.GRPC, true)[0]
-	require.Len(t, family, 4, "only Put, SubmitCommand, Bulk and PlaceBid")
+	require.Len(t, family, 5, "only Put, WriteAll, SubmitCommand, Bulk and PlaceBid")
+	require.Contains(t, family[1][0].JSON(), "KV/WriteAll")
+	family = slices.Delete(family, 1, 2)
 	require.Contains(t, family[2][0].JSON(), `"request":{"all":[{"key":"{key}",`)
 	require.Contains(t, family[3][0].JSON(), "KV/PlaceBid")
 	require.Contains(t, family[1][0].JSON(), `"request":{"client_id":"{number}","command":"SET {key} {value}"}`)
