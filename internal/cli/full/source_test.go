@@ -93,6 +93,33 @@ func TestSourceLinesOfRaftd(t *testing.T) {
 	requireObservingChangesNothing(t, "Core.Step", "s.yaml", "--seed=1", "--server=raftd")
 }
 
+func TestSourceLinesOfPythonWithGRPC(t *testing.T) {
+	tier.Require(t, tier.CI)
+	nativetest.Require(t, "/usr/bin/python3", "-c", "import grpc, google.protobuf")
+	const check = " or self.log[previous][0] != request.prev_log_term:"
+	const faulty = `node.py:\d+ +if request.term < self.term`
+	replay := func(t *testing.T, bug string) string {
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, os.DirFS("../../campaign/serverbench/servers/python-grpc")))
+		t.Chdir(dir)
+		save(t, "node.py", edited(t, "node.py", check, bug))
+		output := exitsWith(t, console.ExitViolation, "replay --server server.yaml rules/previous-entry --seed 1")
+		return submatch(t, `(?s)\nwhere: (.*?)\n\n`, output)
+	}
+	t.Run("the faulty line", func(t *testing.T) { require.Regexp(t, faulty, replay(t, ":")) })
+	// Whether tracing changes a run of gRPC depends on addresses. These bugs make sure that it does.
+	t.Run("the traced run differs", func(t *testing.T) {
+		lines := replay(t, " or (sys.gettrace() and time.sleep(0.001)):")
+		require.Regexp(t, `^tracing Python changes this run, .* from a traced run .* accepts entries`, lines)
+		require.Regexp(t, faulty, lines)
+		require.NotContains(t, lines, " in event", "no command shows that run")
+	})
+	t.Run("the traced run does not fail", func(t *testing.T) {
+		lines := replay(t, " or sys.gettrace() and"+strings.TrimPrefix(check, " or"))
+		require.Regexp(t, `^no source lines, .* did not reach this failure; find other failing seeds .*$`, lines)
+	})
+}
+
 // inExample makes a copy of the compose example, with its image, the working directory.
 func inExample(t *testing.T) {
 	root, err := filepath.Abs("../../..")

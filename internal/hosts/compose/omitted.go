@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"raftsim/internal/util/lists"
 )
 
 // Many projects have dashboards and gateways whose images the user has not pulled or built, or that control Docker
@@ -102,21 +104,55 @@ func (p *Project) CheckOmitted(nodes, sought []string) error {
 	return nil
 }
 
-// need says why the nodes need a container, or returns "".
-func (p *Project) need(c container, nodes, sought []string) string {
+// Unused returns the services that neither the nodes nor their helpers have exchanged anything with, depend on or name.
+// They are not left out, because a node may call one only after a fault.
+func (p *Project) Unused(nodes []string, t *Traffic) (unused []string) {
+	all := p.containers()
+	// determinism: the text is only searched for a word
+	settings := fmt.Sprint(slices.Collect(maps.Values(p.extension)))
+	// A service that x-raftsim names or configures is part of the test.
+	used := slices.DeleteFunc(slices.Clone(all), func(c container) bool {
+		tested := c.Extensions[extensionKey] != nil || hasWord(settings, p.addresses(c))
+		return !tested && !slices.Contains(nodes, c.name)
+	})
+	for i := 0; i < len(used); i++ {
+		user := used[i]
+		for _, c := range all {
+			needed := c.Name == user.Name || t.connected(user.name, c.name) || user.mentions(p.addresses(c))
+			if needed && !slices.Contains(used, c) {
+				used = append(used, c)
+			}
+		}
+	}
+	for _, c := range all {
+		if !slices.Contains(used, c) {
+			unused = lists.AppendNew(unused, c.Name)
+		}
+	}
+	return unused
+}
+
+// addresses returns the names and the fixed IP addresses of a container.
+func (p *Project) addresses(c container) []string {
 	names := p.aliases(c)
 	for _, key := range c.NetworksByPriority() {
 		if n := c.Networks[key]; n != nil && n.Ipv4Address != "" {
 			names = append(names, n.Ipv4Address)
 		}
 	}
+	return names
+}
+
+// need says why the nodes need a container, or returns "".
+func (p *Project) need(c container, nodes, sought []string) string {
+	names := p.addresses(c)
 	for _, name := range nodes {
 		switch node := p.container(name); {
 		case node.DependsOn[c.Name].Required:
 			return name + " depends on " + c.name
 		case p.SameProgram(name, c.name):
 			return c.name + " is built like the node " + name
-		case sought == nil && p.mentions(node, c):
+		case sought == nil && node.mentions(p.aliases(c)):
 			return name + " refers to " + c.name
 		}
 	}
@@ -131,10 +167,7 @@ func (p *Project) need(c container, nodes, sought []string) string {
 // isFrontEnd reports whether a container that the nodes call is a gateway that they notify, rather than a peer: it
 // depends on all of them, and their environment names it, but never in a list with one of them.
 func (p *Project) isFrontEnd(c container, nodes []string) bool {
-	names := func(value string, target container) bool {
-		aliases := p.aliases(target)
-		return slices.ContainsFunc(word.FindAllString(value, -1), func(w string) bool { return slices.Contains(aliases, w) })
-	}
+	names := func(value string, target container) bool { return hasWord(value, p.aliases(target)) }
 	named := false
 	for _, name := range nodes {
 		node := p.container(name)

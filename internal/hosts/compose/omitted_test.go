@@ -29,3 +29,34 @@ func TestWhichOmittedServicesAreNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestUnusedServices(t *testing.T) {
+	const fixed = ", networks: {default: {ipv4_address: 10.1.0.9}}"
+	for _, c := range []struct {
+		node, x, rest string
+		connections   []Link
+		want          []string
+	}{
+		{want: []string{"client", "x"}},
+		{x: ", depends_on: [a], command: call a", want: []string{"client", "x"}},
+		{connections: []Link{{"client", "x"}}, want: []string{"client", "x"}},
+		{connections: []Link{{"a", "x"}}, want: []string{"client"}},
+		{connections: []Link{{"x", "a"}, {"client", "x"}}},
+		{node: ", depends_on: [x]", want: []string{"client"}},
+		{node: ", environment: {ALERTS: 'http://x:80'}", x: ", depends_on: [client]"},
+		{node: ", command: alert 10.1.0.9:80", x: fixed, want: []string{"client"}},
+		{x: ", scale: 2", want: []string{"client", "x"}},
+		{x: ", scale: 2", connections: []Link{{"a", "x-2"}}, want: []string{"client"}},
+		{x: ", x-raftsim: {env: {A: b}}", want: []string{"client"}},
+		{rest: "x-raftsim: {client: {redis: {address: 'x:6379'}}}", want: []string{"client"}},
+	} {
+		inProject(t, "compose.yaml", fmt.Sprintf(
+			"services:\n  a: {image: i%s}\n  b: {image: i}\n  client: {image: i}\n  x: {image: i%s}\n%s",
+			c.node, c.x, c.rest))
+		traffic := &Traffic{Connections: map[Link]bool{}}
+		for _, link := range c.connections {
+			traffic.Connections[link] = true
+		}
+		require.Equal(t, c.want, mustLoad(t, Options{}).Unused([]string{"a", "b"}, traffic), c)
+	}
+}

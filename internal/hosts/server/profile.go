@@ -21,9 +21,9 @@ type Profile struct {
 	Operations capability.Capability
 	// ClientKeys holds the keys that were learned, as JSON objects that are added to the client in order.
 	ClientKeys []string
-	// ReadRemedy tells the user how to add a read if the client has none. It may be "".
-	ReadRemedy string
-	Learned    serverclient.Learned
+	// ReadRemedy and WriteRemedy are those of [capability.Set].
+	ReadRemedy, WriteRemedy string
+	Learned                 serverclient.Learned
 	// TestedWrites is set once the refusals of writes are known.
 	TestedWrites bool
 	// DoubtsRead is set while the responses to the client's read have yet to be tested at other nodes.

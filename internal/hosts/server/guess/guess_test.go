@@ -90,9 +90,12 @@ func TestGuessedClients(t *testing.T) {
 		},
 		"no replication": {"http, no-replication", "", 0, "PUT /kv/{key} waits at the leader, which sends no entry"},
 		"member changes": {"http, changes-members", "", 0, ""},
-		"only a write":   {"json, hint", jsonWrite, capability.Writes, ""},
-		"client: none":   {"http", "client: none", 0, ""},
-		"guess: false":   {"http", notesClient + "  guess: false", readWrite, ""},
+		"only a write":   {"json, hint", jsonWrite, readWrite | capability.Deletes, "client: GET /get reads a key"},
+		"only a write, with guess: false": {
+			"json, hint", jsonWrite + "client: {guess: false}", capability.Writes, "",
+		},
+		"client: none": {"http", "client: none", 0, ""},
+		"guess: false": {"http", notesClient + "  guess: false", readWrite, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			under, summary, err := project.OpenContext(t.Context(), file(c.args, c.rest))
@@ -112,6 +115,24 @@ func TestGuessedClients(t *testing.T) {
 				require.Greater(t, r.Ops, 2*r.OpsUnknown, "most requests are answered")
 			}
 		})
+	}
+}
+
+func TestOnlyAFailedSearchForAWriteHasARemedy(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := notesFiles(t)
+	for _, c := range []struct{ args, rest, want string }{
+		{"http, no-replication", "", `"url":"http://{ip}:8000/kv/{key}"`},
+		{"http, no-routes, strict-peers", "", "http://{ip}:8000/PATH"}, // not the peers' port, which refuses everything
+		{"odd-lines, ticks", "", ""},
+		{"odd-lines", "client: none", ""},
+	} {
+		under, err := project.Open(file(c.args, c.rest))
+		require.NoError(t, err)
+		remedy := under.Capabilities().WriteRemedy
+		require.Contains(t, remedy, c.want, c)
+		require.Equal(t, c.want == "", remedy == "", c)
 	}
 }
 

@@ -54,12 +54,23 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 	if err != nil && ctx.Err() == nil && d.project.Nodes() != nil {
 		err = d.project.BlameOmitted(err)
 	}
-	if err == nil && under.Capabilities().ReadRemedy != "" { // that file also has the guessed write, with its ports
-		first := "save the server file that `raftsim server " + d.project.Path() + "` prints; "
-		under.Declared.ReadRemedy = first + under.Declared.ReadRemedy
+	if err == nil {
+		d.adaptRemedies(under.Declared)
 	}
 	summary = slices.Concat(d.summary(), summary)
 	return under, summary, errors.Join(err, d.project.Close())
+}
+
+// adaptRemedies makes the start-up check's advice fit a user who has no server file.
+func (d *derivation) adaptRemedies(c *capability.Set) {
+	for _, remedy := range []*string{&c.ReadRemedy, &c.WriteRemedy} {
+		if *remedy != "" { // that file also has the guessed write, with its ports
+			*remedy = "save the server file that `raftsim server " + d.project.Path() + "` prints; " + *remedy
+		}
+	}
+	if d.found.Template != "" && !c.Has(capability.Writes) {
+		c.WriteRemedy = d.found.writeRemedy()
+	}
 }
 
 // openTested opens the subject. The user wrote neither a guessed client nor the keys of a built-in server, so it does
@@ -317,6 +328,10 @@ func (d *derivation) summary() []string {
 	if len(others) > 0 {
 		lines = append(lines, "other services, which are not crashed: "+strings.Join(others, ", "))
 	}
+	if d.found.Unused != nil {
+		lines = append(lines, "to save time, add --skip-services "+strings.Join(d.found.Unused, ",")+
+			" (the nodes have not used these services, but might after a fault)")
+	}
 	if name := d.found.Builtin; name != "" {
 		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command"+
 			d.describeUnused())
@@ -338,6 +353,11 @@ func (d *derivation) describeUnused() string {
 	return ""
 }
 
+func (r *surveyResult) writeRemedy() string {
+	return "complete this, and pass it as a second --compose file:\n    " +
+		strings.ReplaceAll(r.Template, "\n", "\n    ")
+}
+
 func (r *surveyResult) describeClient() string {
 	client, err := r.clientSetting()
 	none := guess.NoWriteNote(r.Problem)
@@ -345,8 +365,7 @@ func (r *surveyResult) describeClient() string {
 	case err != nil && slices.Contains(r.Notes, guess.LogGrowsNote):
 		return "no write is guessed; to check the responses to clients, add a client under x-raftsim"
 	case err != nil && r.Template != "":
-		return none + "complete this, and pass it as a second --compose file:\n    " +
-			strings.ReplaceAll(r.Template, "\n", "\n    ")
+		return none + r.writeRemedy()
 	case err != nil:
 		return none + "add a client under x-raftsim"
 	case client["etcd"] != nil:

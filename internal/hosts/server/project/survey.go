@@ -72,6 +72,8 @@ type surveyResult struct {
 	Unformed bool
 	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
 	Sought []string
+	// Unused lists the services that the nodes have not needed.
+	Unused []string
 	Notes  []string
 }
 
@@ -116,6 +118,7 @@ func runSurvey(
 		err = v.findPorts(&result)
 	}
 	v.applyBuiltin(&result)
+	result.Unused = p.Unused(slices.Concat(result.Nodes...), &v.traffic) // a node may call a service only for a write
 	if ctx.Err() != nil {
 		return result, d.Interrupted()
 	}

@@ -25,11 +25,8 @@ func (s *survey) completeClient(found server.Profile) (_ server.Profile, err err
 
 // addWrite looks for a write, and keeps it if the start-up check passes with it.
 func (s *survey) addWrite(without server.Profile) (server.Profile, error) {
-	write, advice, err := guess.Write(s.ctx, s.desc, without)
+	write, err := guess.Write(s.ctx, s.desc, &without)
 	if write == nil {
-		if advice != "" {
-			without.Notef("%s", advice)
-		}
 		return without, err
 	}
 	found := declared(s.desc.File())
@@ -55,5 +52,6 @@ func (s *survey) addWrite(without server.Profile) (server.Profile, error) {
 			"server file:\n    client: %s", err, write.JSON())
 	}
 	without.Notef("a request that seemed to append entries is not used: %s", trial.Disproof(err))
+	without.WriteRemedy = guess.CompleteWrite + write.JSON()
 	return without, nil
 }
