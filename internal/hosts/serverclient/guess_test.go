@@ -3,7 +3,6 @@ package serverclient
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -55,9 +54,8 @@ func TestFieldOfAnUnknownTypeIsLeftOut(t *testing.T) {
 
 func TestGuessGRPC(t *testing.T) {
 	family := GuessWrites(guessSchema(t), nil, record.GRPC, true)[0]
-	require.Len(t, family, 5, "only Put, WriteAll, SubmitCommand, Bulk and PlaceBid")
-	require.Contains(t, family[1][0].JSON(), "KV/WriteAll")
-	family = slices.Delete(family, 1, 2)
+	require.Len(t, family, 5, "only Put, SubmitCommand, Bulk, PlaceBid and WriteAll")
+	require.Contains(t, family[4][0].JSON(), "KV/WriteAll", "a unary method comes first")
 	require.Contains(t, family[2][0].JSON(), `"request":{"all":[{"key":"{key}",`)
 	require.Contains(t, family[3][0].JSON(), "KV/PlaceBid")
 	require.Contains(t, family[1][0].JSON(), `"request":{"client_id":"{number}","command":"SET {key} {value}"}`)

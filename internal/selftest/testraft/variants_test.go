@@ -39,7 +39,7 @@ func openVariant(t *testing.T, flags string) *subject.Subject {
 	edits := map[string][2]string{
 		"-threshold=scenario": {`-dir,`, `-snapshot-every, "{snapshot_every}", -dir,`},
 		"-client=none":        {`(?s)client:.*`, "client: none\n"},
-		"-client=write":       {` +read: .*\n`, ""},
+		"-client=write":       {` +read: .*\n`, "  guess: false\n"},
 	}
 	var args []string
 	for flag := range strings.FieldsSeq(flags) {
