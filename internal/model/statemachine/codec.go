@@ -3,13 +3,65 @@ package statemachine
 import (
 	"encoding/json"
 	"fmt"
+	// determinism: the hash only chooses a slot of a cache
+	"hash/maphash"
 	"reflect"
 	"strings"
+	// determinism: a cached value equals the decoded one
+	"sync/atomic"
 )
+
+// Codec converts the commands or the results of an application. The zero value is ready, and all are safe for
+// concurrent use.
+type Codec[T any] struct {
+	// recent caches decoded values by the hash of their text, because every replica and trial decodes each command.
+	// It is empty unless a copy of a T is as good as decoding it again.
+	recent []atomic.Pointer[decoded[T]]
+}
+
+type decoded[T any] struct {
+	text  string
+	value T
+}
+
+// The cache holds the commands of a long run, in at most a few MiB.
+const cacheSlots, longestCached = 1 << 14, 256
+
+// NewCodec returns a codec that decodes a repeated text only once, if T allows that.
+func NewCodec[T any]() (c Codec[T]) {
+	if copyable(reflect.TypeFor[T]()) {
+		c.recent = make([]atomic.Pointer[decoded[T]], cacheSlots)
+	}
+	return c
+}
+
+// copyable reports whether copies of a type share no memory that Apply could modify, and whether decoding it runs none
+// of the user's code, which might give each replica another value.
+func copyable(t reflect.Type) bool {
+	for method := range reflect.PointerTo(t).Methods() {
+		if strings.HasPrefix(method.Name, "Unmarshal") {
+			return false
+		}
+	}
+	switch t.Kind() {
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if !copyable(field.Type) {
+				return false
+			}
+		}
+		return true
+	case reflect.Array:
+		return copyable(t.Elem())
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
+		return false
+	}
+	return true
+}
 
 // Encode encodes a command or a result: a string or []byte as it is, and any other type as JSON. It fails if the value
 // would not survive, because the replicas or the model would then see another value than the user's code produced.
-func Encode[T any](v T) (string, error) {
+func (c Codec[T]) Encode(v T) (string, error) {
 	switch raw := any(&v).(type) {
 	case *string:
 		return *raw, nil
@@ -20,16 +72,34 @@ func Encode[T any](v T) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%T cannot be encoded as JSON: %w", v, err)
 	}
-	decoded, err := Decode[T](string(data))
-	if err != nil || !sameValue(reflect.ValueOf(&v), reflect.ValueOf(&decoded)) {
+	text := string(data)
+	back, err := c.Decode(text)
+	if err != nil || !sameValue(reflect.ValueOf(&v), reflect.ValueOf(&back)) {
 		return "", fmt.Errorf("the %T %+v does not survive its JSON encoding %s; export its fields and avoid "+
 			"interfaces such as error, or use string or []byte with an encoding of your own", v, v, data)
 	}
-	return string(data), nil
+	return text, nil
 }
 
-// Decode reverses [Encode].
-func Decode[T any](text string) (v T, err error) {
+// Decode reverses [Codec.Encode].
+func (c Codec[T]) Decode(text string) (T, error) {
+	if len(c.recent) == 0 || len(text) > longestCached {
+		return decode[T](text)
+	}
+	slot := &c.recent[maphash.String(cacheSeed, text)%cacheSlots]
+	if d := slot.Load(); d != nil && d.text == text {
+		return d.value, nil
+	}
+	v, err := decode[T](text)
+	if err == nil {
+		slot.Store(&decoded[T]{text, v})
+	}
+	return v, err
+}
+
+var cacheSeed = maphash.MakeSeed()
+
+func decode[T any](text string) (v T, err error) {
 	switch raw := any(&v).(type) {
 	case *string:
 		*raw = text

@@ -2,6 +2,7 @@ package statemachine
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -9,7 +10,7 @@ import (
 )
 
 func encodeError[T any](v T) error {
-	_, err := Encode(v)
+	_, err := NewCodec[T]().Encode(v)
 	return err
 }
 
@@ -28,9 +29,58 @@ func TestEncodeRejectsValuesThatChange(t *testing.T) {
 		Err   error
 		Sets  map[int]*string
 	}{Items: []int{}, At: time.Unix(1, 2), Sets: map[int]*string{1: new("a"), 2: nil}}))
-	raw, err := Encode([]byte("\xff"))
+	raw, err := NewCodec[[]byte]().Encode([]byte("\xff"))
 	require.NoError(t, err)
 	require.Equal(t, "\xff", raw)
+}
+
+// stamped gets another value each time that it is decoded, which is a bug that replicas must show.
+type stamped int
+
+var stamps stamped
+
+func (s *stamped) UnmarshalText([]byte) error {
+	stamps++
+	*s = stamps
+	return nil
+}
+
+func decodeTwice[T any](t *testing.T, text string) (first, second T) {
+	codec := NewCodec[T]()
+	first, err := codec.Decode(text)
+	require.NoError(t, err)
+	second, err = codec.Decode(text)
+	require.NoError(t, err)
+	return first, second
+}
+
+func TestDecodedValuesShareNothing(t *testing.T) {
+	a, b := decodeTwice[struct{ Items [1][]int }](t, `{"Items":[[1]]}`)
+	require.NotSame(t, &a.Items[0][0], &b.Items[0][0])
+	p, q := decodeTwice[*int](t, `1`)
+	require.NotSame(t, p, q)
+	m, n := decodeTwice[map[string]int](t, `{"a":1}`)
+	clear(m)
+	require.Len(t, n, 1)
+	x, y := decodeTwice[any](t, `[1]`)
+	clear(x.([]any))
+	require.Equal(t, []any{1.0}, y)
+	early, late := decodeTwice[struct{ At stamped }](t, `{"At":"now"}`)
+	require.NotEqual(t, early, late)
+}
+
+func TestCachedValueIsThatOfItsText(t *testing.T) {
+	codec := NewCodec[struct{ N int }]()
+	for i := range 3 * cacheSlots {
+		n := i % (2 * cacheSlots)
+		v, err := codec.Decode(fmt.Sprintf(`{"N":%d}`, n))
+		require.NoError(t, err)
+		require.Equal(t, n, v.N)
+	}
+	for range 2 {
+		_, err := codec.Decode(`{"N":"one"}`)
+		require.Error(t, err)
+	}
 }
 
 func TestEquivalent(t *testing.T) {

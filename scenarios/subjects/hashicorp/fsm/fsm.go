@@ -57,13 +57,14 @@ type shared struct {
 type typed[C any] struct{ *machine }
 
 func (t typed[C]) Apply(command C) string {
-	return t.apply([]string{must(statemachine.Encode(command))})[0]
+	return t.apply([]string{must(statemachine.Codec[C]{}.Encode(command))})[0]
 }
 
 // Adapt is called by [statemachine.Adapt].
 func (t typed[C]) Adapt(outer *statemachine.Machine) {
 	// A command that was written by hand must get the same bytes as through Apply.
-	recode := func(command string) string { return must(statemachine.Encode(must(statemachine.Decode[C](command)))) }
+	var codec statemachine.Codec[C]
+	recode := func(command string) string { return must(codec.Encode(must(codec.Decode(command)))) }
 	library := statemachine.LibraryOf(outer)
 	library.OnRefusal = func(report func(error)) { t.refused = report }
 	library.Skip, library.Header = t.skip, headerLength
