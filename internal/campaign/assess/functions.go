@@ -101,12 +101,16 @@ func (w *lineWatch) count(id RunID) {
 
 // runWatched makes a run, and records its lines if they are wanted.
 func (r *Runner) runWatched(file scenarios.File, seed uint64, o scenarios.Options) (result scenarios.Result) {
+	simulate := r.Simulate
+	if simulate == nil {
+		simulate = scenarios.File.Run
+	}
 	if r.lines == nil {
-		return file.Run(seed, o)
+		return simulate(file, seed, o)
 	}
 	r.lines.observe(RunID{file.Path, seed}, func(observer source.Observer) {
 		o.Subject = where.Observed(o.Subject, observer)
-		result = file.Run(seed, o)
+		result = simulate(file, seed, o)
 	})
 	return result
 }

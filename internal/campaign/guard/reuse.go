@@ -1,33 +1,35 @@
 package guard
 
-import "runtime/debug"
+import (
+	"context"
+	"runtime/debug"
+)
 
 // A job receives the ID of its goroutine.
 type job func(goroutine string)
 
-// idle holds the inputs of goroutines whose stacks have already grown to the size of a run.
-var idle = make(chan chan job, 256)
+// Reuse keeps the goroutines of runs for later runs, because their stacks have already grown. They end with the
+// context, so that a test may then check for leaks. It must be called before the first run.
+func (g *Guard) Reuse(ctx context.Context) {
+	g.idle, g.reused = make(chan job), ctx.Done()
+}
 
-// start executes a job in a new goroutine, or in an idle one if reuse is set.
-func start(j job, reuse bool) {
-	if reuse {
+// start executes a job in an idle goroutine, or else in a new one.
+func (g *Guard) start(j job) {
+	select {
+	case g.idle <- j:
+	default:
+		go g.serve(j)
+	}
+}
+
+func (g *Guard) serve(j job) {
+	id := goroutineID(string(debug.Stack()))
+	for j(id); g.idle != nil; j(id) {
 		select {
-		case input := <-idle:
-			input <- j
+		case j = <-g.idle:
+		case <-g.reused:
 			return
-		default:
 		}
 	}
-	go func() {
-		id, input := goroutineID(string(debug.Stack())), make(chan job, 1)
-		j(id)
-		for reuse {
-			select {
-			case idle <- input:
-				(<-input)(id)
-			default:
-				return
-			}
-		}
-	}()
 }

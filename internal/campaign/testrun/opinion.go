@@ -24,21 +24,22 @@ func (r *Runner) CrossCheck(t *testing.T) {
 	})
 }
 
-// crossCheck repeats the first run of a test, because a campaign keeps no history of a pass.
-func (r *Runner) crossCheck(t *testing.T, test assess.Test) {
-	if r.opinions == nil || t.Failed() || r.deadline.passed() {
+// crossCheck gives porcupine the history of a run, if that has passed.
+func (r *Runner) crossCheck(t *testing.T, id assess.RunID) {
+	result, ok := r.takePassed(id)
+	if !ok || r.opinions == nil || t.Failed() || r.deadline.passed() {
 		return
 	}
-	seeds := test.Seeds
-	if seeds == nil {
-		seeds = test.File.Scenario.Seeds
-	}
-	o := Guarded(t, r.options())
-	o.Canceled = r.deadline.ctx.Err
-	result := test.File.Run(seeds[0].First, o)
 	if err := r.opinions.add(&result, crosscheck.Budget); err != nil {
 		t.Errorf("%v\n%s", err, r.Commands(t, &result))
 	}
+}
+
+func firstSeed(test assess.Test) uint64 {
+	if len(test.Seeds) == 0 {
+		return test.File.Scenario.Seeds[0].First
+	}
+	return test.Seeds[0].First
 }
 
 // add compares a run's verdict on its history with porcupine's, if both have one.

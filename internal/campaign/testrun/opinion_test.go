@@ -13,6 +13,19 @@ import (
 	"raftsim/scenarios"
 )
 
+func TestPreviewSubtestAndPorcupineShareRuns(t *testing.T) {
+	f, err := scenarios.Parse("a", []byte("name: a\nduration: 1s\nseeds: 1..5\nclients: {count: 2, rate: 20/s}"))
+	require.NoError(t, err)
+	runs := 0
+	runner := New(t, Config{Options: scenarios.Options{Script: func(*scenarios.Run) { runs++ }}})
+	runner.CrossCheck(t)
+	runner.failingFirst(t, []scenarios.File{f}, 1)
+	runner.Run(t, assess.Test{File: f})
+	require.Equal(t, 5+1, runs, "each seed once, and one again for determinism")
+	require.Equal(t, &opinions{agreed: 1}, runner.opinions)
+	require.EqualValues(t, 5, runner.all.Verdicts[scenarios.Pass])
+}
+
 func TestSecondOpinion(t *testing.T) {
 	f, err := scenarios.Parse("a", []byte("name: a\nduration: 1s\nseeds: 1..3\nclients: {count: 2, rate: 20/s}"))
 	require.NoError(t, err)

@@ -12,8 +12,8 @@ import (
 )
 
 // FailingFirst tries the first seeds of all scenarios in turn, and moves the first scenario that fails to the front.
-// Otherwise a bug that only a late scenario shows would wait for every seed of the earlier ones. These runs only decide
-// the order; the subtests repeat them.
+// Otherwise a bug that only a late scenario shows would wait for every seed of the earlier ones. The subtests count
+// the runs that have passed, and repeat the others.
 func (r *Runner) FailingFirst(t *testing.T, files []scenarios.File, seeds uint64) []scenarios.File {
 	selectsAll := slices.ContainsFunc(runPatterns(), func(p pattern) bool {
 		rest, admits := p.below(t.Name())
@@ -35,6 +35,7 @@ func (r *Runner) failingFirst(
 	t *testing.T, files []scenarios.File, seeds uint64,
 ) (_ []scenarios.File, failure string) {
 	q := assess.Request{Known: r.Known, First: true, Exact: true}
+	q.Simulate = r.sharing(func(assess.RunID) bool { return true })
 	q.Sweep.Run, q.Sweep.Turns = Guarded(t, r.options()), true
 	for _, f := range files {
 		q.Tests = append(q.Tests, assess.Test{File: f, Seeds: f.Scenario.Seeds.First(seeds)})
@@ -60,4 +61,25 @@ func (r *Runner) failingFirst(
 		}
 	}
 	return append(first, rest...), failure
+}
+
+// sharing returns a function that makes a run, unless its pass was kept. It keeps the passes that keeps selects.
+func (r *Runner) sharing(keeps func(assess.RunID) bool) func(scenarios.File, uint64, scenarios.Options) scenarios.Result {
+	return func(f scenarios.File, seed uint64, o scenarios.Options) scenarios.Result {
+		id := assess.RunID{Path: f.Path, Seed: seed}
+		result, ok := r.takePassed(id)
+		if !ok {
+			result = f.Run(seed, o)
+		}
+		if result.Verdict == scenarios.Pass && keeps(id) {
+			r.passed.Store(id, result)
+		}
+		return result
+	}
+}
+
+func (r *Runner) takePassed(id assess.RunID) (scenarios.Result, bool) {
+	kept, _ := r.passed.LoadAndDelete(id)
+	result, ok := kept.(scenarios.Result)
+	return result, ok
 }

@@ -2,6 +2,7 @@ package subprocess
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -25,7 +26,8 @@ func Serve(under *subject.Subject) { serveProcess(under, guard.Patience) }
 func serveProcess(under *subject.Subject, patience time.Duration) {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // the parent ends the runs in progress
 	debug.SetMaxStack(mostStack)
-	s := &server{under: under, guard: &guard.Guard{Patience: patience, Worker: true, Reuse: true}}
+	s := &server{under: under, guard: &guard.Guard{Patience: patience, Worker: true}}
+	s.guard.Reuse(context.Background())
 	role.Serve(s.run)
 }
 
