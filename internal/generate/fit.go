@@ -119,7 +119,7 @@ func fitLatency(s *script.Scenario) {
 
 func (f *fitter) fitTimeline() {
 	entries := f.s.Timeline
-	f.s.Timeline = nil
+	f.s.Timeline = make([]script.Entry, 0, len(entries))
 	for _, e := range entries {
 		if f.reshuffles(e) && !f.under.Has(subject.Demotion) {
 			continue

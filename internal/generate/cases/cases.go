@@ -155,7 +155,10 @@ func At(name string) *Case {
 			return trialCase(t)
 		}
 	}
-	return find(All(), match)
+	if strings.HasPrefix(path, Group+"/") {
+		return find(All(), match)
+	}
+	return nil
 }
 
 // Replacing returns the case that has the theme of a built-in scenario, or nil.
