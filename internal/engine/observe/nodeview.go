@@ -37,7 +37,7 @@ type NodeView struct {
 func (w *Watch) Views() []NodeView {
 	views := make([]NodeView, 0, len(w.all))
 	for _, n := range w.all {
-		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: w.Status(n)}
+		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: *w.Status(n)}
 		v.stateHidden, v.logHidden = w.Hidden(), !w.Subject.Capabilities().Has(capability.Logs)
 		if n.View != nil {
 			if g := n.View.Configuration(); g != nil {

@@ -48,7 +48,7 @@ func (p *Play) noteContacts(answering raftdef.NodeID, write bool) {
 		return
 	}
 	for _, n := range p.Watch.Nodes() {
-		connected := n.ID == answering || p.delivers(answering, n.ID) && p.delivers(n.ID, answering)
+		connected := p.talk(answering, n.ID)
 		if c := &p.contacts.spans[n.ID]; connected && n.Up && !p.World.Paused(n.ID) {
 			c.last = p.World.Now()
 			c.first = cmp.Or(c.first, c.last)

@@ -86,7 +86,9 @@ func (p *Play) freeToElect() []raftdef.NodeID {
 	running := p.Watch.Running()
 	present := p.unforced.present[:0]
 	for _, n := range running {
-		linked := func(o *observe.Node) bool { return o != n && (p.delivers(n.ID, o.ID) || p.delivers(o.ID, n.ID)) }
+		linked := func(o *observe.Node) bool {
+			return o != n && (p.World.Delivers(n.ID, o.ID) || p.World.Delivers(o.ID, n.ID))
+		}
 		if len(running) == 1 || slices.ContainsFunc(running, linked) {
 			present = append(present, n.ID)
 		}

@@ -139,7 +139,7 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 
 // lookAtWire takes in the state that messages show of a node that does not report all of it.
 func (t *Track) lookAtWire(w *observe.Watch, n *observe.Node, next *State, event int) {
-	next.Decoded, next.Status = true, w.Status(n)
+	next.Decoded, next.Status = true, *w.Status(n)
 	if next.LastIndex == t.Now.LastIndex && next.LastTerm == t.Now.LastTerm {
 		return
 	}

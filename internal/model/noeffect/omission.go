@@ -1,7 +1,10 @@
 // Package noeffect describes the parts of a scenario that had no effect in a run, so that a vacuous pass shows as one.
 package noeffect
 
-import "fmt"
+import (
+	"fmt"
+	"strconv"
+)
 
 // Topics that do not come from a timeline entry.
 const (
@@ -38,7 +41,7 @@ func (n Note) Subject(rounds string) string {
 	if n.Line == 0 {
 		return n.Topic + n.Detail
 	}
-	return fmt.Sprintf("line %d%s: %s%s", n.Line, rounds, n.Topic, n.Detail)
+	return "line " + strconv.Itoa(n.Line) + rounds + ": " + n.Topic + n.Detail
 }
 
 func (n Note) String() string {
