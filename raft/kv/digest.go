@@ -31,9 +31,13 @@ func (s *Store) sumKeys() {
 	s.fresh = s.fresh[:0]
 }
 
-// sumSessions does so with the sessions. Those used since the last time come last in their list.
+// sumSessions brings the sum up to date with the sessions. Those that were used since the last call are the newest.
 func (s *Store) sumSessions() {
 	for c := s.newest; c != nil && c.index > s.summed; c = c.older {
+		// Sessions that have read the same large value share its memory, so comparing it is cheaper than hashing it.
+		if c.seen == 0 && c.newer != nil && c.newer.result.Value == c.result.Value {
+			c.seen = c.newer.seen
+		}
 		mark := c.digest()
 		s.sum += mark - c.mark
 		c.mark = mark
