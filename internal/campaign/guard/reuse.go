@@ -11,7 +11,8 @@ type job func(goroutine string)
 // Reuse keeps the goroutines of runs for later runs, because their stacks have already grown. They end with the
 // context, so that a test may then check for leaks. It must be called before the first run.
 func (g *Guard) Reuse(ctx context.Context) {
-	g.idle, g.reused = make(chan job), ctx.Done()
+	g.idle = make(chan job)
+	g.released = ctx.Done()
 }
 
 // start executes a job in an idle goroutine, or else in a new one.
@@ -25,10 +26,12 @@ func (g *Guard) start(j job) {
 
 func (g *Guard) serve(j job) {
 	id := goroutineID(string(debug.Stack()))
-	for j(id); g.idle != nil; j(id) {
+	j(id)
+	for g.idle != nil {
 		select {
-		case j = <-g.idle:
-		case <-g.reused:
+		case next := <-g.idle:
+			next(id)
+		case <-g.released:
 			return
 		}
 	}

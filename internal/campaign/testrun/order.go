@@ -35,7 +35,7 @@ func (r *Runner) failingFirst(
 	t *testing.T, files []scenarios.File, seeds uint64,
 ) (_ []scenarios.File, failure string) {
 	q := assess.Request{Known: r.Known, First: true, Exact: true}
-	q.Simulate = r.sharing(func(assess.RunID) bool { return true })
+	q.Simulate = r.shareRuns(func(assess.RunID) bool { return true })
 	q.Sweep.Run, q.Sweep.Turns = Guarded(t, r.options()), true
 	for _, f := range files {
 		q.Tests = append(q.Tests, assess.Test{File: f, Seeds: f.Scenario.Seeds.First(seeds)})
@@ -63,8 +63,8 @@ func (r *Runner) failingFirst(
 	return append(first, rest...), failure
 }
 
-// sharing returns a function that makes a run, unless its pass was kept. It keeps the passes that keeps selects.
-func (r *Runner) sharing(keeps func(assess.RunID) bool) func(scenarios.File, uint64, scenarios.Options) scenarios.Result {
+// shareRuns returns a function that makes a run, unless its pass was kept. It keeps the passes that keeps selects.
+func (r *Runner) shareRuns(keeps func(assess.RunID) bool) assess.RunFunc {
 	return func(f scenarios.File, seed uint64, o scenarios.Options) scenarios.Result {
 		id := assess.RunID{Path: f.Path, Seed: seed}
 		result, ok := r.takePassed(id)

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// Codec converts the commands or the results of an application. The zero value is ready, and all are safe for
+// Codec converts the commands or the results of an application. The zero value is ready. A Codec is safe for
 // concurrent use.
 type Codec[T any] struct {
 	// recent caches decoded values by the hash of their text, because every replica and trial decodes each command.
@@ -29,7 +29,8 @@ const cacheSlots, longestCached = 1 << 14, 256
 
 // NewCodec returns a codec that decodes a repeated text only once, if T allows that.
 func NewCodec[T any]() (c Codec[T]) {
-	if copyable(reflect.TypeFor[T]()) {
+	t := reflect.TypeFor[T]()
+	if t != reflect.TypeFor[string]() && copyable(t) { // a string needs no decoding
 		c.recent = make([]atomic.Pointer[decoded[T]], cacheSlots)
 	}
 	return c

@@ -69,7 +69,7 @@ func TestDecodedValuesShareNothing(t *testing.T) {
 	require.NotEqual(t, early, late)
 }
 
-func TestCachedValueIsThatOfItsText(t *testing.T) {
+func TestCachedValueMatchesText(t *testing.T) {
 	codec := NewCodec[struct{ N int }]()
 	for i := range 3 * cacheSlots {
 		n := i % (2 * cacheSlots)
