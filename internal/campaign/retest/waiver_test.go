@@ -33,19 +33,25 @@ func TestWaiverOfAFailure(t *testing.T) {
 }
 
 func TestWaivedFailureIsNotGone(t *testing.T) {
-	builtIn, err := scenarios.Load("leader-failure@clients.rate=1/s")
-	require.NoError(t, err)
-	missed := builtIn.Run(1, scenarios.Options{})
-	require.Equal(t, scenarios.Violation, missed.Verdict)
-	expectation := &Finding{
-		Check: missed.Property, Code: missed.Code, Rate: Rate{10, 10},
-		Examples: []Example{{File: builtIn, Seeds: []uint64{1}}},
+	missedBy := func(name string) *Finding {
+		builtIn, err := scenarios.Load(name)
+		require.NoError(t, err)
+		missed := builtIn.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Violation, missed.Verdict)
+		return &Finding{
+			Check: missed.Property, Code: missed.Code, Rate: Rate{10, 10},
+			Examples: []Example{{File: builtIn, Seeds: []uint64{1}}},
+		}
 	}
 	const clause = "promises/transfer-not-aborted"
 	require.Equal(t, Gone, Run(t.Context(), savedFailure(t, clause, failover), Options{}).Outcome)
 
 	t.Cleanup(func() { variant.SetBuiltIn(raft.Variant()) })
-	waived := map[string]*Finding{clause: savedFailure(t, clause, failover), "expect/leader-failure": expectation}
+	waived := map[string]*Finding{
+		clause:                  savedFailure(t, clause, failover),
+		"expect/leader-failure": missedBy("leader-failure@clients.rate=1/s"),
+		variant.Budgets:         missedBy("mit-3a-initial-election@cluster.heartbeat=100ms"),
+	}
 	for name, f := range waived {
 		declared := raft.Variant()
 		declared.Name, declared.Waive = "trial", []string{name}
