@@ -318,7 +318,7 @@ func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
 // changesLink reports whether a started `network` entry applies to a link. home is as for [Play.buildLink].
 func (t *timeline) changesLink(e *entry, home *script.Region, from, to raftdef.NodeID) bool {
 	if e.groups != nil {
-		return t.includes(e.groups[0], home, from) && t.includes(e.groups[1], home, to)
+		return t.atEnd(e, 0, home, from) && t.atEnd(e, 1, home, to)
 	}
 	return len(e.nodes) == len(t.p.Watch.Nodes()) || t.includes(e.nodes, home, from) || t.includes(e.nodes, home, to)
 }

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"raftsim/internal/fault"
@@ -49,7 +50,9 @@ func (p *Play) configuredClientLink(home *script.Region, from, to raftdef.NodeID
 	}
 	best := slices.MinFunc(home.Nodes, func(a, b raftdef.NodeID) int {
 		one, other := link(a), link(b)
-		return cmp.Or(cmp.Compare(one.Loss, other.Loss), cmp.Compare(one.Latency.Max, other.Latency.Max))
+		return cmp.Or(cmp.Compare(one.Loss, other.Loss), cmp.Compare(one.Latency.Max, other.Latency.Max),
+			cmp.Compare(one.Tail.Chance, other.Tail.Chance),
+			cmp.Compare(cmp.Or(other.Bandwidth, math.MaxUint64), cmp.Or(one.Bandwidth, math.MaxUint64)))
 	})
 	from, to = through(best)
 	return p.configuredLink(nil, from, to)
@@ -61,6 +64,12 @@ func (t *timeline) includes(nodes []raftdef.NodeID, home *script.Region, id raft
 		return slices.Contains(nodes, id)
 	}
 	return len(nodes) == len(t.p.Watch.Nodes()) || home.Within(nodes)
+}
+
+// atEnd is like [timeline.includes] for one end of an entry's links. A region without nodes belongs to rest.
+func (t *timeline) atEnd(e *entry, end int, home *script.Region, id raftdef.NodeID) bool {
+	onlyClients := id == raftdef.None && home != nil && len(home.Nodes) == 0
+	return t.includes(e.groups[end], home, id) || (onlyClients && hasRest(&e.targets[end]))
 }
 
 // addRegionsToGroups puts each client that a partition does not name into the groups that have a node of its region.
@@ -94,7 +103,7 @@ func (t *timeline) cutRegions(e *entry) {
 	}
 	reached, confines := make([][]raftdef.NodeID, len(t.p.homes)+1), false
 	for i, home := range t.p.homes {
-		sends, receives := t.includes(e.groups[0], home, raftdef.None), t.includes(e.groups[1], home, raftdef.None)
+		sends, receives := t.atEnd(e, 0, home, raftdef.None), t.atEnd(e, 1, home, raftdef.None)
 		if !sends && !receives {
 			continue
 		}

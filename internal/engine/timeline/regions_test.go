@@ -76,26 +76,29 @@ func (all hops) roundTrips(clients int, from, to time.Duration) []int64 {
 func TestClientsShareOnlyTheFaultsOfTheirWholeRegion(t *testing.T) {
 	usual := []int64{2, 20, 40, 60}
 	for fault, want := range map[string][]int64{
-		"crash: n3":                                   usual,
-		"crash: region(eu)":                           usual,
-		"partition: [[n3], rest]":                     usual,
-		"partition: [[n2], rest]":                     usual,
-		"cut: {from: n3, to: all}":                    usual,
-		"network: {loss: 100%}, on: n3":               usual,
-		"network: {loss: 100%, from: n2, to: n1}":     usual,
-		"partition: [[region(west)], rest]":           {2, 0, 40, 60},
-		"partition: [[region(ap)], rest]":             {2, 20, 40, 0},
-		"partition: [[region(eu), c1], rest]":         {0, 20, 0, 60},
-		"partition: [[n5, region(ap)], rest]":         {2, 20, 0, 0},
-		"partition: [[n5], [rest, clients]]":          usual,
-		"partition: [[n1, n2, n3], [n3, n4, n5]]":     {2, 20, 0, 60},
-		"partition: [[n1, n2, n3], rest]":             {2, 20, 0, 0},
-		"cut: {from: region(west), to: n1}":           {2, 0, 40, 60},
-		"cut: {from: n1, to: region(eu)}":             {2, 20, 0, 60},
-		"network: {loss: 100%}, on: region(west)":     {2, 0, 40, 60},
-		"network: {latency: 25ms}, on: region(eu)":    {2, 20, 50, 60},
-		"network: {latency: 25ms}":                    {50, 50, 50, 50},
-		"network: {latency: 35ms, from: all, to: n1}": {36, 45, 55, 65},
+		"crash: n3":                                    usual,
+		"crash: region(eu)":                            usual,
+		"partition: [[n3], rest]":                      usual,
+		"partition: [[n2], rest]":                      usual,
+		"cut: {from: n3, to: all}":                     usual,
+		"network: {loss: 100%}, on: n3":                usual,
+		"network: {loss: 100%, from: n2, to: n1}":      usual,
+		"partition: [[region(west)], rest]":            {2, 0, 40, 60},
+		"partition: [[region(ap)], rest]":              {2, 20, 40, 0},
+		"partition: [[region(eu), c1], rest]":          {0, 20, 0, 60},
+		"partition: [[n5, region(ap)], rest]":          {2, 20, 0, 0},
+		"partition: [[n5], [rest, clients]]":           usual,
+		"partition: [[n1, n2, n3], [n3, n4, n5]]":      {2, 20, 0, 60},
+		"partition: [[n1, n2, n3], rest]":              {2, 20, 0, 0},
+		"cut: {from: region(west), to: n1}":            {2, 0, 40, 60},
+		"cut: {from: n1, to: region(eu)}":              {2, 20, 0, 60},
+		"network: {loss: 100%}, on: region(west)":      {2, 0, 40, 60},
+		"network: {latency: 25ms}, on: region(eu)":     {2, 20, 50, 60},
+		"network: {latency: 35ms, from: n1, to: rest}": {2, 45, 55, 65},
+		"network: {latency: 35ms, from: n1, to: n2}":   usual,
+		"cut: {from: region(east), to: rest}":          {2, 0, 0, 0},
+		"network: {latency: 25ms}":                     {50, 50, 50, 50},
+		"network: {latency: 35ms, from: all, to: n1}":  {36, 45, 55, 65},
 	} {
 		f := scenariotest.Parse(t, inRegions+"  - {during: 1s..2500ms, "+fault+"}")
 		all, fingerprint := runWithHops(t, f)
@@ -113,6 +116,14 @@ func TestLinksOfSingleNodesCarryTheClientsOfTheirRegion(t *testing.T) {
 		"{between: [n1, n3], latency: 18ms}\n    - {between: [n2, n3], latency: 12ms}", 1)
 	all, _ := runWithHops(t, scenariotest.Parse(t, text))
 	require.Equal(t, []int64{2, 30, 40, 60}, all.roundTrips(4, time.Second, 4*time.Second), "c2 is as close as n4")
+}
+
+func TestSlowLinkOfOneNodeSparesTheClientsOfItsRegion(t *testing.T) {
+	for _, slow := range []string{"tail: {share: 100%, delay: 50ms}", "bandwidth: 4KiB/s"} {
+		text := strings.Replace(inRegions, "{between: [n4, all], latency: 15ms}", "{between: [n3, n1], "+slow+"}", 1)
+		all, _ := runWithHops(t, scenariotest.Parse(t, text))
+		require.Equal(t, []int64{2, 20, 40, 60}, all.roundTrips(4, time.Second, 4*time.Second), slow)
+	}
 }
 
 func TestBurstsTakeTheRegionsInTurn(t *testing.T) {
