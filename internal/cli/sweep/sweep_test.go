@@ -2,6 +2,8 @@ package sweep
 
 import (
 	"encoding/xml"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -56,6 +58,19 @@ func TestMissedDeadlineDoesNotTruncateOutages(t *testing.T) {
 	require.Equal(t, "100%", passing.Passed())
 	require.Equal(t, "0%", failing.Passed())
 	require.Equal(t, passing.Distributions, failing.Distributions)
+}
+
+func TestMissedPercentileIncludesTheWholeWait(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "pause.yaml")
+	require.NoError(t, os.WriteFile(path, []byte(`name: pause
+duration: 15s
+clients: {count: 2, rate: 10/s, timeout: 10s}
+timeline: [{during: 5s..7s, pause: all}]
+expect: [{during: 2s..6s, latency: {p90: "< 200ms"}}]`), 0o600))
+	s := runSweep(t, path, 1, "timeline.0.during=5s..7s,5s..12s")
+	short, long := s.Combinations[0], s.Combinations[1]
+	require.NotEqual(t, short.fingerprints, long.fingerprints)
+	require.Greater(t, long.Goals[0].figure.Value, short.Goals[0].figure.Value+uint64(4*time.Second))
 }
 
 func TestStretchedScenarioIsAnnounced(t *testing.T) {

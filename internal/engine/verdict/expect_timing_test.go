@@ -189,3 +189,30 @@ func TestImpatientClientsLowerNoPercentile(t *testing.T) {
 		require.Greater(t, r.Measurements.LatencyP99, 9*time.Second, timeout)
 	}
 }
+
+// Each client would have sent less than one put during the outage, but together they would have sent 35.
+func TestPercentileOfARareOperationCountsAnOutage(t *testing.T) {
+	f := scenariotest.Parse(t, `
+duration: 15s
+clients: {count: 50, rate: 4/s, timeout: 10s, mix: {get: 95%, put: 5%}}
+timeline: [{during: 5s..8500ms, pause: all}]
+expect: {latency: {put: {p90: "< 200ms"}}}`)
+	for seed := range uint64(5) {
+		r := f.Run(seed, scenarios.Options{})
+		require.Equal(t, "timing/latency", r.ID, seed)
+		require.Greater(t, r.Fields.Percentile, time.Second, seed)
+	}
+}
+
+func TestFastOperationBehindSlowOnesNamesTheRate(t *testing.T) {
+	run := func(rate string) scenarios.Result {
+		return scenariotest.Play(t, `
+duration: 9s
+cluster: {reads: lease, check_quorum: true, disk_sync: 30ms}
+network: {latency: 1ms}
+clients: {count: 1, rate: `+rate+`, mix: {get: 50%, put: 50%}}
+expect: {during: 2s..9s, latency: {get: {p90: "< 10ms"}}}`, scenarios.Options{})
+	}
+	require.Contains(t, run("100/s").Detail, "clients.rate")
+	require.Equal(t, scenarios.Pass, run("5/s").Verdict)
+}

@@ -388,9 +388,6 @@ func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
 func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration) {
 	clients := &r.scenario.Clients
 	interval := clients.Every
-	if w.Op != "" {
-		interval = interval / time.Duration(clients.Mix.Share(w.Op)) * 1_000_000
-	}
 	waitingSince := map[uint64]time.Duration{}
 	for i, o := range r.ops {
 		start, gaveUp := waitingSince[o.Client]
@@ -414,5 +411,16 @@ func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration
 			waits = append(waits, end-due)
 		}
 	}
-	return waits
+	if w.Op == "" {
+		return waits
+	}
+	// The operation has its share of them, evenly spread from the longest on.
+	var own []time.Duration
+	slices.Sort(waits)
+	for i, wait := range slices.Backward(waits) {
+		if (len(waits)-i)*int(clients.Mix.Share(w.Op))/1_000_000 > len(own) {
+			own = append(own, wait)
+		}
+	}
+	return own
 }
