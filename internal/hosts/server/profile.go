@@ -21,7 +21,7 @@ type Profile struct {
 	Operations capability.Capability
 	// ClientKeys holds the keys that were learned, as JSON objects that are added to the client in order.
 	ClientKeys []string
-	// ReadRemedy and WriteRemedy are those of [capability.Set].
+	// ReadRemedy and WriteRemedy are copied to [capability.Set].
 	ReadRemedy, WriteRemedy string
 	Learned                 serverclient.Learned
 	// TestedWrites is set once the refusals of writes are known.

@@ -126,6 +126,7 @@ func TestOnlyAFailedSearchForAWriteHasARemedy(t *testing.T) {
 		{"http, no-replication", "", `"url":"http://{ip}:8000/kv/{key}"`},
 		{"http, no-routes, strict-peers", "", "http://{ip}:8000/PATH"}, // not the peers' port, which refuses everything
 		{"odd-lines, ticks", "", ""},
+		{"http, no-routes, slow-ticks", "", ""},
 		{"odd-lines", "client: none", ""},
 	} {
 		under, err := project.Open(file(c.args, c.rest))

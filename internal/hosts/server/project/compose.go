@@ -68,7 +68,7 @@ func (d *derivation) adaptRemedies(c *capability.Set) {
 			*remedy = "save the server file that `raftsim server " + d.project.Path() + "` prints; " + *remedy
 		}
 	}
-	if d.found.Template != "" && !c.Has(capability.Writes) {
+	if d.found.Template != "" && !d.found.LogGrew && !c.Has(capability.Writes) {
 		c.WriteRemedy = d.found.writeRemedy()
 	}
 }

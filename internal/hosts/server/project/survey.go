@@ -72,6 +72,8 @@ type surveyResult struct {
 	Unformed bool
 	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
 	Sought []string
+	// LogGrew is [guess.WriteSearch].LogGrew.
+	LogGrew bool
 	// Unused lists the services that the nodes have not needed.
 	Unused []string
 	Notes  []string

@@ -48,6 +48,7 @@ func (v *projectSurvey) findWrite(result *surveyResult) {
 	}
 	if e := guess.Likeliest(tried, published); e != nil {
 		result.Template, result.Problem = v.clientTemplate(w, e), e.Problem
+		result.LogGrew = w.LogGrew
 	}
 }
 
