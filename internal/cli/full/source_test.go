@@ -116,7 +116,7 @@ func TestSourceLinesOfPythonWithGRPC(t *testing.T) {
 	})
 	t.Run("the traced run does not fail", func(t *testing.T) {
 		lines := replay(t, " or sys.gettrace() and"+strings.TrimPrefix(check, " or"))
-		require.Regexp(t, `^no source lines, .* did not reach this failure; find other failing seeds .*$`, lines)
+		require.Regexp(t, `^no source lines, .* did not reach this failure; run this scenario with --seeds .*$`, lines)
 	})
 }
 
