@@ -126,7 +126,9 @@ func TestBranchOfAMinimalFile(t *testing.T) {
 	minimal := strings.Replace(splitVote, "elected}]", "elected}, {violates: leader-elected}]", 1)
 	path, trace := filepath.Join(t.TempDir(), "minimal.yaml"), filepath.Join(t.TempDir(), "trace.txt")
 	require.NoError(t, os.WriteFile(path, []byte(minimal), 0o600))
-	require.Contains(t, stepThrough(t, "g 1\n/are released\n! timeout: n1\n", path), "this branch: pass\n")
+	stepped := stepThrough(t, "g 1\n/are released\n! timeout: n1\n", path)
+	require.Contains(t, stepped, "this branch: pass\n")
+	require.Contains(t, stepped, "scenario: timeout of [n1]\n", "an added entry has no line")
 
 	replay := func(args ...string) string {
 		var out strings.Builder
@@ -149,6 +151,18 @@ func TestBranchOfAMinimalFile(t *testing.T) {
 	idle := replay(path + "@timeline.new={at: 150ms, timeout: n1}@timeline.new={at: 200ms, restart: n2}")
 	require.Regexp(t, `(?s)not tested: restart: .*\nINCONCLUSIVE`, idle)
 	require.NotRegexp(t, `line \d: restart|restart in line`, idle, "an added entry has no line")
+}
+
+// A minimal file may turn invariants off to reach its failure. A branch is not bound to that failure, so it needs all.
+func TestBranchOfAMinimalFileChecksEveryInvariant(t *testing.T) {
+	minimal := strings.Replace(splitVote, "elected}]", "elected}, {always: log-matching}, {violates: leader-elected}]", 1)
+	path := filepath.Join(t.TempDir(), "minimal.yaml")
+	require.NoError(t, os.WriteFile(path, []byte(minimal), 0o600))
+	f, err := scenarios.Load(path + "@timeline.new={at: 150ms, timeout: n1}")
+	require.NoError(t, err)
+	r := f.Run(1, scenarios.Options{})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Checked, "election-safety")
 }
 
 // stepThrough returns the output of --step for seed 1 of a name.

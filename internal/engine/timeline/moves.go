@@ -19,7 +19,7 @@ type move struct {
 }
 
 func (t *timeline) move(e *entry) {
-	t.p.Watch.Note("line %d: move %v", e.Position.Line, e.nodes)
+	t.note(e, "move %v", e.nodes)
 	e.fault.Futile = "no leader accepted the new address"
 	for _, id := range e.nodes {
 		m := &move{t: t, e: e, id: id}

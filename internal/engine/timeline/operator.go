@@ -70,7 +70,7 @@ func (t *timeline) run(e *entry, action string) {
 			}
 		})
 	}
-	t.p.Watch.Note("line %d: run %s on %v", e.Position.Line, action, e.nodes)
+	t.note(e, "run %s on %v", action, e.nodes)
 }
 
 func (t *timeline) stop(e *entry, a script.Stop) {
@@ -79,7 +79,7 @@ func (t *timeline) stop(e *entry, a script.Stop) {
 			t.faults.Keep(&e.fault, id, fault.Down, t.beginStop(id, a.Grace))
 		}
 	}
-	t.p.Watch.Note("line %d: stop %v", e.Position.Line, e.nodes)
+	t.note(e, "stop %v", e.nodes)
 }
 
 // upgrade does not start a node that is already down.
@@ -96,7 +96,7 @@ func (t *timeline) upgrade(e *entry, a script.Upgrade) {
 			t.endOutage(e, id)
 		}
 	}
-	t.p.Watch.Note("line %d: upgrade %v", e.Position.Line, e.nodes)
+	t.note(e, "upgrade %v", e.nodes)
 }
 
 // beginStop asks a server to shut down, and reports whether it was up. The node goes down when the server has exited.
@@ -146,8 +146,8 @@ func (t *timeline) rotServer(e *entry, a script.RotDisk) bool {
 	for _, id := range e.nodes {
 		flip, ok := t.p.World.RotFile(id, func(name string) bool { return selectsFile(a, name) })
 		if ok {
-			t.p.Watch.Note("line %d: bit %d of byte %d flips in %s on %v",
-				e.Position.Line, flip.Bit, flip.Offset, flip.Path, id)
+			t.note(e, "bit %d of byte %d flips in %s on %v",
+				flip.Bit, flip.Offset, flip.Path, id)
 			e.files = append(e.files, flip.Path)
 		}
 	}

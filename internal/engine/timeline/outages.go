@@ -76,9 +76,9 @@ func (t *timeline) release(e *entry) {
 		end(e, id)
 	}
 	if back := failure.Without(e.nodes, e.kept); len(back) > 0 {
-		t.p.Watch.Note("line %d: %v %s", e.Position.Line, back, returns)
+		t.note(e, "%v %s", back, returns)
 	}
 	if len(e.kept) > 0 {
-		t.p.Watch.Note("line %d: another fault keeps %v %s", e.Position.Line, e.kept, state)
+		t.note(e, "another fault keeps %v %s", e.kept, state)
 	}
 }

@@ -250,7 +250,7 @@ func (t *timeline) bindAsked(e *entry) bool {
 // askOnce executes an entry with once_at. It has its effect if the node accepts the request, whatever follows.
 func (t *timeline) askOnce(e *entry) {
 	p := t.p
-	p.Watch.Note("line %d: %s %v, once at %v", e.Position.Line, e.Action.Verb(), e.nodes, e.asked)
+	t.note(e, "%s %v, once at %v", e.Action.Verb(), e.nodes, e.asked)
 	e.ignored = p.caps.Cluster.Members.AmidFaults(e.Action).Reason
 	if !p.World.Up(e.asked) {
 		e.ignored = e.asked.String() + " was down"

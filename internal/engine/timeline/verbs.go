@@ -90,7 +90,7 @@ func (t *timeline) act(e *entry) {
 	}
 	e.verb.act(t, e)
 	if e.verb.began != "" {
-		t.p.Watch.Note("line %d: %s %v", e.Position.Line, e.verb.began, e.nodes)
+		t.note(e, "%s %v", e.verb.began, e.nodes)
 	}
 }
 
@@ -104,6 +104,6 @@ func (t *timeline) undo(e *entry) {
 		e.verb.undo(t, e)
 	}
 	if e.verb.ended != "" {
-		t.p.Watch.Note("line %d: %s", e.Position.Line, e.verb.ended)
+		t.note(e, "%s", e.verb.ended)
 	}
 }
