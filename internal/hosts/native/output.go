@@ -66,6 +66,11 @@ func (t *Tail) Add(line string) {
 	t.lines = append(t.lines, fmt.Sprintf("%.1000s", line))
 }
 
+// Includes reports whether the last line of another tail, if it has any, has reached this one.
+func (t *Tail) Includes(other *Tail) bool {
+	return len(other.lines) == 0 || slices.Contains(t.lines, other.lines[len(other.lines)-1])
+}
+
 // Contains reports whether one of the lines that String shows matches the pattern.
 func (t *Tail) Contains(pattern *regexp.Regexp) bool {
 	_, lines := t.excerpt()

@@ -148,12 +148,15 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		}
 	}
 	stdout, stderr := &native.Lines{Each: h.scanning(line)}, &native.Lines{Each: h.scanning(line)}
-	var serverFailed func(kernel.Exit, []byte) bool
+	var serverFailed func(kernel.Exit, []byte, bool) bool
 	exitOutput := output
 	if main && h.node != nil && !h.server.surveying {
-		serverFailed = func(exit kernel.Exit, written []byte) bool {
+		serverFailed = func(exit kernel.Exit, written []byte, terminated bool) bool {
 			err := &native.ExitError{Exit: exit, Output: native.TailOf(written)}
-			if !d.endsWithChild(err) {
+			if output.Includes(err.Output) { // it then also has what the server has logged through other descriptors
+				err.Output = output
+			}
+			if !d.endsWithChild(err, terminated) {
 				return false
 			}
 			exitOutput = err.Output

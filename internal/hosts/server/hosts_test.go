@@ -290,7 +290,11 @@ func testSupervisor(t *testing.T, file func(string) string) {
 	r, _ = runLogged(t, withScript(serve+"& /app/agent serve=:7001 "+failLater+" 2>/tmp/log; wait"), "4s", "")
 	require.Contains(t, r.Line(), "exited with code 2: oops", "the reason is the server's, wherever its output goes")
 
+	r, _ = runLogged(t, withScript(serve+"log=/dev/stderr "+failLater+"; true"), "4s", "")
+	require.Contains(t, r.Line(), "exited with code 2: oops", "the server's log has a descriptor of its own")
+
 	for name, script := range map[string]string{
+		"a server that its script stops": serve + "term=1 & sleep 2; kill $!; wait; " + serve,
 		"a temporary server before Raft": "/app/agent serve=:7000 exit=2; " + serve,
 		"a helper that serves nothing":   serve + "& /app/agent " + failLater + "; wait",
 	} {

@@ -37,7 +37,7 @@ func TestFailedServerEndsItsCommand(t *testing.T) {
 			n.start(kernel.Command{
 				Args:   []string{"/bin/sh", "-c", python + " -S /src/supervised.py " + script + "; true"},
 				Exited: func(e kernel.Exit) { exit = &e },
-				ServerFailed: func(_ kernel.Exit, output []byte) bool {
+				ServerFailed: func(_ kernel.Exit, output []byte, _ bool) bool {
 					lastWords = string(output)
 					return true
 				},
