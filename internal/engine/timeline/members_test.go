@@ -1,10 +1,12 @@
 package timeline_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/selftest/scenariotest"
 	"raftsim/scenarios"
 )
@@ -84,4 +86,18 @@ expect:
 			require.Equal(t, scenarios.Pass, r.Verdict, "%s, %s: %s", what, again, r.Line())
 		}
 	}
+}
+
+// The leader steps down when its removal commits, and the run ends before the next election.
+func TestCommittedRemovalCountsWithoutALeader(t *testing.T) {
+	const text = "duration: 200ms\nnetwork: {latency: 5ms}\ncluster: {election_timeout: 1s}\n" +
+		"timeline: [{at: 0s, timeout: n1}, {at: 100ms, remove: n1}%s]"
+	const uncommitted = "line 5: remove: the membership change was not committed"
+	r := scenariotest.Play(t, fmt.Sprintf(text, ""), scenarios.Options{})
+	require.NotContains(t, r.NotExercised, uncommitted)
+	require.Empty(t, r.Obligations.Unmet(obligation.Once))
+
+	r = scenariotest.Play(t, fmt.Sprintf(text, ", {at: 90ms, crash: n2}"), scenarios.Options{})
+	require.Contains(t, r.NotExercised, uncommitted)
+	require.NotEmpty(t, r.Obligations.Unmet(obligation.Once))
 }
