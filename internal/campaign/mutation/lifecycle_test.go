@@ -116,3 +116,12 @@ func TestLifeCycleOfEveryMutant(t *testing.T) {
 		})
 	}
 }
+
+// A correct Raft also misses this latency if the crash hits the leader, or if a client that never writes stays with the
+// follower. The shrinker has no correct Raft to consult.
+func TestMissedLatencyShrinksToATestThatTheFixPasses(t *testing.T) {
+	requireTier(t, tier.CI)
+	for _, first := range []uint64{1, 6, 12} {
+		followMutant(t, "reads-wait-after-shrink", "", "scenarios/reads-after-removal.yaml", first)
+	}
+}

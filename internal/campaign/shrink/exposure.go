@@ -61,8 +61,20 @@ func (s *shrinker) isNoHarsher(f scenarios.File, res *scenarios.Result) bool {
 	if !s.missesExpectation() {
 		return true
 	}
+	// Without its chosen leader, a fault of a follower would hit the leader in some seeds.
+	if choosesLeader(s.now.Scenario) && !choosesLeader(f.Scenario) && len(faultKinds(f.Scenario)) > 0 {
+		return false
+	}
 	current := s.exposureOf(s.now, s.seed)
 	return current == nil || s.exposureOf(f, res.Seed).within(current)
+}
+
+// choosesLeader reports whether a scenario starts with a forced timeout.
+func choosesLeader(sc *script.Scenario) bool {
+	return slices.ContainsFunc(sc.Timeline, func(e script.Entry) bool {
+		_, forces := e.Action.(script.FireTimeout)
+		return forces && e.Trigger.Kind == script.At && e.Trigger.From == 0
+	})
 }
 
 // parseCandidate parses the text of a scenario that was derived from the current one. Parsing gives the entries new

@@ -54,6 +54,9 @@ func TestBrokenLinkIsKept(t *testing.T) {
 	requireCause(t, f.Run(3, scenarios.Options{}), m, "cut", scenarios.Options{})
 	require.Equal(t, 3, m.Scenario.Cluster.Nodes)
 	require.Greater(t, m.Result.Elections, uint64(1), "a leader is deposed:\n%s", m.Format())
+	require.Contains(t, string(m.Format()), "# It fails with every seed that was tried.\n", "n3 still leads first")
+
+	m = shrinkFirstFailure(t, string(lacking(t, f.Scenario, "timeout").Source))
 	require.Contains(t, string(m.Format()), "# As in the original run, the failure needs: cut.\n")
 	require.NotRegexp(t, "is necessary|passes without", string(m.Format()), "the header says that only once")
 }
