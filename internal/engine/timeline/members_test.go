@@ -2,6 +2,7 @@ package timeline_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -100,4 +101,9 @@ func TestCommittedRemovalCountsWithoutALeader(t *testing.T) {
 	r = scenariotest.Play(t, fmt.Sprintf(text, ", {at: 90ms, crash: n2}"), scenarios.Options{})
 	require.Contains(t, r.NotExercised, uncommitted)
 	require.NotEmpty(t, r.Obligations.Unmet(obligation.Once))
+
+	const joinInTheLog = ", {at: 90ms, join: {nodes: n4, as: learner}}, {at: 97ms, crash: [n1, n2]}"
+	r = scenariotest.Play(t, fmt.Sprintf(strings.Replace(text, "remove: n1", "remove: n4", 1), joinInTheLog),
+		scenarios.Options{})
+	require.Contains(t, r.NotExercised, uncommitted, "no leader has seen it, and n4 may still join")
 }
