@@ -152,10 +152,8 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 	exitOutput := output
 	if main && h.node != nil && !h.server.surveying {
 		serverFailed = func(exit kernel.Exit, written []byte, terminated bool) bool {
-			err := &native.ExitError{Exit: exit, Output: native.TailOf(written)}
-			if output.Includes(err.Output) { // it then also has what the server has logged through other descriptors
-				err.Output = output
-			}
+			// The command's output also has what the server has logged through other descriptors.
+			err := &native.ExitError{Exit: exit, Output: native.TailOf(written).Within(output)}
 			if !d.endsWithChild(err, terminated) {
 				return false
 			}

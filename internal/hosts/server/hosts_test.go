@@ -293,8 +293,16 @@ func testSupervisor(t *testing.T, file func(string) string) {
 	r, _ = runLogged(t, withScript(serve+"log=/dev/stderr "+failLater+"; true"), "4s", "")
 	require.Contains(t, r.Line(), "exited with code 2: oops", "the server's log has a descriptor of its own")
 
+	const oldPanic = "echo 'panic: runtime error: of a helper'; "
+	r, _ = runLogged(t, withScript(oldPanic+serve+failLater+"; true"), "4s", "")
+	require.Contains(t, r.Line(), "exited with code 2: oops", "earlier output is not the server's")
+
+	const stopAndRestart = " & sleep 2; kill $!; wait; " + serve
+	r, _ = runLogged(t, withScript(serve+"term=2 sleep=1s 'say=panic: oops'"+stopAndRestart), "4s", "")
+	require.Contains(t, r.Line(), "exited with code 2: panic: oops", "a request to stop excuses no panic")
+
 	for name, script := range map[string]string{
-		"a server that its script stops": serve + "term=1 & sleep 2; kill $!; wait; " + serve,
+		"a server that its script stops": oldPanic + serve + "term=1" + stopAndRestart,
 		"a temporary server before Raft": "/app/agent serve=:7000 exit=2; " + serve,
 		"a helper that serves nothing":   serve + "& /app/agent " + failLater + "; wait",
 	} {
