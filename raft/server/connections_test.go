@@ -34,10 +34,16 @@ func TestIdleClientsLeaveRoomForNodes(t *testing.T) {
 	back.end()
 	again := run(t, back.cfg)
 	eventually(t, "it follows again", func() bool { v := again.view.get(); return v.Leader != 0 && v.member(back.cfg.ID) })
-	leader := leaderOf(t, append([]*running{again}, nodes...)...)
-	require.True(t, leader.hasSaid("rejects an idle connection from 127.0.0.1: it has 8 client connections"))
-	_, err := grpc_health_v1.NewHealthClient(conn(t, leader)).Check(within(t), &grpc_health_v1.HealthCheckRequest{})
-	require.NoError(t, err)
+	for _, n := range nodes {
+		if n == back { // it has lost its idle connections, and may lead by now
+			continue
+		}
+		eventually(t, "it rejects the surplus", func() bool {
+			return n.hasSaid("rejects an idle connection from 127.0.0.1: it has 8 client connections")
+		})
+		_, err := grpc_health_v1.NewHealthClient(conn(t, n)).Check(within(t), &grpc_health_v1.HealthCheckRequest{})
+		require.NoError(t, err)
+	}
 }
 
 // A connection on which nobody has spoken holds up no node that is to stop. gRPC alone would wait for two minutes.
