@@ -91,12 +91,16 @@ expect:
 
 // The leader steps down when its removal commits, and the run ends before the next election.
 func TestCommittedRemovalCountsWithoutALeader(t *testing.T) {
-	const text = "duration: 200ms\nnetwork: {latency: 5ms}\ncluster: {election_timeout: 1s}\n" +
+	const text = "duration: 200ms\nnetwork: {latency: 5ms}\ncluster: {election_timeout: 1s..2s}\n" +
 		"timeline: [{at: 0s, timeout: n1}, {at: 100ms, remove: n1}%s]"
 	const uncommitted = "line 5: remove: the membership change was not committed"
 	r := scenariotest.Play(t, fmt.Sprintf(text, ""), scenarios.Options{})
 	require.NotContains(t, r.NotExercised, uncommitted)
 	require.Empty(t, r.Obligations.Unmet(obligation.Once))
+
+	r = scenariotest.Play(t, fmt.Sprintf(text, "")+"\nexpect: [{liveness: {within: 10s}}]", scenarios.Options{})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.NotContains(t, r.NotExercised, uncommitted, "the next leader is elected during the check")
 
 	r = scenariotest.Play(t, fmt.Sprintf(text, ", {at: 90ms, crash: n2}"), scenarios.Options{})
 	require.Contains(t, r.NotExercised, uncommitted)
