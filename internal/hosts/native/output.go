@@ -66,23 +66,6 @@ func (t *Tail) Add(line string) {
 	t.lines = append(t.lines, fmt.Sprintf("%.1000s", line))
 }
 
-// Within returns the part of a shared log that starts with the tail's first line, since what precedes it is from other
-// processes. It returns the tail itself if its lines have gone elsewhere.
-func (t *Tail) Within(shared *Tail) *Tail {
-	if len(t.lines) == 0 {
-		return shared
-	}
-	if !slices.Contains(shared.lines, t.lines[len(t.lines)-1]) {
-		return t
-	}
-	for i, line := range slices.Backward(shared.lines) {
-		if line == t.lines[0] {
-			return &Tail{slices.Clone(shared.lines[i:])}
-		}
-	}
-	return shared
-}
-
 // Contains reports whether one of the lines that String shows matches the pattern.
 func (t *Tail) Contains(pattern *regexp.Regexp) bool {
 	_, lines := t.excerpt()

@@ -152,8 +152,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 	exitOutput := output
 	if main && h.node != nil && !h.server.surveying {
 		serverFailed = func(exit kernel.Exit, written []byte, terminated bool) bool {
-			// The command's output also has what the server has logged through other descriptors.
-			err := &native.ExitError{Exit: exit, Output: native.TailOf(written).Within(output)}
+			err := &native.ExitError{Exit: exit, Output: native.TailOf(written)}
 			if !d.endsWithChild(err, terminated) {
 				return false
 			}

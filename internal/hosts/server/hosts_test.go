@@ -290,19 +290,24 @@ func testSupervisor(t *testing.T, file func(string) string) {
 	r, _ = runLogged(t, withScript(serve+"& /app/agent serve=:7001 "+failLater+" 2>/tmp/log; wait"), "4s", "")
 	require.Contains(t, r.Line(), "exited with code 2: oops", "the reason is the server's, wherever its output goes")
 
-	r, _ = runLogged(t, withScript(serve+"log=/dev/stderr "+failLater+"; true"), "4s", "")
-	require.Contains(t, r.Line(), "exited with code 2: oops", "the server's log has a descriptor of its own")
-
-	const oldPanic = "echo 'panic: runtime error: of a helper'; "
-	r, _ = runLogged(t, withScript(oldPanic+serve+failLater+"; true"), "4s", "")
-	require.Contains(t, r.Line(), "exited with code 2: oops", "earlier output is not the server's")
+	const helperPanics = "echo 'panic: runtime error: of a helper'; "
+	const ownLog = "/app/agent log=/dev/stderr serve=:7000 'say=I am n1' "
+	for name, script := range map[string]string{
+		"a helper's earlier output":   helperPanics + serve + failLater + "; true",
+		"a helper's later output":     serve + failLater + " & sleep 1; " + helperPanics + "wait",
+		"a log with a new descriptor": helperPanics + ownLog + failLater + "; true",
+		"such a log through a pipe":   ownLog + failLater + " 2>&1 | cat",
+	} {
+		r, _ = runLogged(t, withScript(script), "4s", "")
+		require.Contains(t, r.Line(), "exited with code 2: oops", name)
+	}
 
 	const stopAndRestart = " & sleep 2; kill $!; wait; " + serve
-	r, _ = runLogged(t, withScript(serve+"term=2 sleep=1s 'say=panic: oops'"+stopAndRestart), "4s", "")
+	r, _ = runLogged(t, withScript(serve+"term=2 sleep=1s 'say=panic: oops' 'say=I am n1'"+stopAndRestart), "4s", "")
 	require.Contains(t, r.Line(), "exited with code 2: panic: oops", "a request to stop excuses no panic")
 
 	for name, script := range map[string]string{
-		"a server that its script stops": oldPanic + serve + "term=1" + stopAndRestart,
+		"a server that its script stops": helperPanics + ownLog + "term=2" + stopAndRestart,
 		"a temporary server before Raft": "/app/agent serve=:7000 exit=2; " + serve,
 		"a helper that serves nothing":   serve + "& /app/agent " + failLater + "; wait",
 	} {

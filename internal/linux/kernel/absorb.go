@@ -149,7 +149,7 @@ func (t *thread) apply(e inproc.Entry, data []byte) {
 		switch {
 		case e.Call == unix.SYS_WRITE:
 			t.noteTransfer()
-			if t.keepsOutput(int(e.FD)) {
+			if t.keepsOutput(d) {
 				t.keepOutput(data)
 			}
 			return t.applyWrite(d, e.Argument, data) - int64(len(data))

@@ -148,7 +148,7 @@ func sysRead(t *thread) int64 {
 func sysWrite(t *thread) int64 {
 	d := t.fd(0)
 	v, at := t.transferArgs()
-	if t.keepsOutput(t.arg(0)) {
+	if t.keepsOutput(d) {
 		data := t.host.scratch(min(v.size(), keptOutput))
 		if v.transfer(0, data, t.tracee.Read) {
 			t.keepOutput(data)
