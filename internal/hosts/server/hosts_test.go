@@ -303,7 +303,8 @@ func testSupervisor(t *testing.T, file func(string) string) {
 	}
 
 	const stopAndRestart = " & sleep 2; kill $!; wait; " + serve
-	r, _ = runLogged(t, withScript(serve+"term=2 sleep=1s 'say=panic: oops' 'say=I am n1'"+stopAndRestart), "4s", "")
+	const panics = "term=2 sleep=1s prompt=stopping... 'say=panic: oops' 'say=I am n1'"
+	r, _ = runLogged(t, withScript(serve+panics+stopAndRestart), "4s", "")
 	require.Contains(t, r.Line(), "exited with code 2: panic: oops", "a request to stop excuses no panic")
 
 	for name, script := range map[string]string{

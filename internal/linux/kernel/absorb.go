@@ -150,7 +150,7 @@ func (t *thread) apply(e inproc.Entry, data []byte) {
 		case e.Call == unix.SYS_WRITE:
 			t.noteTransfer()
 			if t.keepsOutput(d) {
-				t.keepOutput(data)
+				t.keepOutput(int(e.FD), data)
 			}
 			return t.applyWrite(d, e.Argument, data) - int64(len(data))
 		case e.Call == unix.SYS_CLOSE:

@@ -151,7 +151,7 @@ func sysWrite(t *thread) int64 {
 	if t.keepsOutput(d) {
 		data := t.host.scratch(min(v.size(), keptOutput))
 		if v.transfer(0, data, t.tracee.Read) {
-			t.keepOutput(data)
+			t.keepOutput(t.arg(0), data)
 		}
 	}
 	f, ok := d.object.(*openFile)
