@@ -32,7 +32,7 @@ func TestReleasedScenariosPassAsUsersFiles(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	releases := strings.Fields("1ff3bd4 7ff84d8 e3961da 763629d4 f599a76c 64b3775f 725e0c48 5159048d f77d506d " +
-		"02b5e77d dbd340e2 9d143e48 4a3bc349 f5e23294 cd57f62d cfb2d900")
+		"02b5e77d dbd340e2 9d143e48 4a3bc349 f5e23294 cd57f62d cfb2d900 c5833fbc")
 	directories := strings.Fields(". bench mit-6.5840 regressions reports timeouts testdata/pinned")
 	seen, ran, changed := map[string]bool{}, map[string]bool{}, map[string]obligation.Outcome{}
 	for _, release := range releases {
