@@ -57,6 +57,7 @@ func TestOtherPorcupineModelsAreRejected(t *testing.T) {
 		{`,"Return":2`, ``, "needs the times"},
 		{`2}`, `2`, "invalid JSON"},
 		{`2}`, `2}]`, "one complete array"},
+		{`2}`, `2},]`, "a comma follows the last operation"},
 	} {
 		_, err := formats.Read(strings.NewReader(porcupinePut + "\n" + strings.Replace(porcupinePut, c[0], c[1], 1)))
 		require.ErrorContains(t, err, c[2])
