@@ -10,7 +10,10 @@ import (
 // topLevelKey finds keys without parsing, because other formats use parts of YAML that a scenario may not.
 var topLevelKey = regexp.MustCompile(`(?m)^([a-z]+):`)
 
-// otherFormat returns an error that names the right flag if an invalid scenario is a server file or a compose file.
+// knownEntry finds an item of a list of known failures.
+var knownEntry = regexp.MustCompile(`(?m)^- +\{?(check|code|note):`)
+
+// otherFormat returns an error that names the right flag if an invalid scenario is a server, compose or known file.
 func otherFormat(name string, source []byte) error {
 	keys := topLevelKey.FindAllSubmatch(source, 100)
 	has := func(names ...string) bool {
@@ -22,6 +25,8 @@ func otherFormat(name string, source []byte) error {
 		return script.Errors{{File: name, What: "this looks like a server file, not a scenario; pass it to --server"}}
 	case has("services", "include"):
 		return script.Errors{{File: name, What: "this looks like a compose file, not a scenario; pass it to --compose"}}
+	case knownEntry.Match(source):
+		return script.Errors{{File: name, What: "this looks like a known file, not a scenario; pass it to --known"}}
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func describeOthers(dir string, files []dirwalk.File) string {
 
 // Scenarios finds the .yaml and .yml files anywhere under a directory. It leaves out:
 //   - the files in [NotRun], the default list of known failures, and otherInputs, such as a server file;
-//   - hidden files that are no valid scenarios, because editors and other tools keep their own files there;
+//   - hidden directories, and hidden files that are no valid scenarios, because editors keep their own files there;
 //   - configuration files in subdirectories, with a note.
 func Scenarios(dir string, otherInputs ...string) (Found, error) {
 	excluded, err := exclusions(dir, otherInputs)
@@ -143,6 +143,11 @@ func chooseScenario(dir string, f dirwalk.File, excluded []fs.FileInfo) choice {
 	case !IsYAML(f.Path):
 		if f.Hidden == "" && isScenario() && isValidScenario(f.Path) {
 			return choice{skip: "is a scenario with another extension than .yaml or .yml"}
+		}
+		return choice{}
+	case f.Hidden != "" && f.Hidden != f.Path:
+		if isScenario() {
+			return choice{skip: "is in a hidden directory"}
 		}
 		return choice{}
 	case f.Hidden != "" && !isValidScenario(f.Path):
