@@ -1,8 +1,10 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 
+	"raftsim/internal/engine/measure"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -18,10 +20,18 @@ type Goal struct {
 	File File
 	// Examined counts the runs that had something to examine, and Missed those among them that missed the limit.
 	Examined, Missed uint64
-	// Seed is the lowest seed that missed it.
+	// Undecided counts the examined runs whose figure is only a lower bound within the limit. Gap and Remedy are those
+	// of the first.
+	Undecided   uint64
+	Gap, Remedy string
+	// Seed is the lowest seed that missed the limit or, if that is pooled, the one with the highest figure.
 	Seed uint64
 	// IsMaximum is set if the limit is on a percentile, and some run had so few requests that this was their maximum.
 	IsMaximum bool
+
+	// pool has the requests of all runs if the limit is pooled, and worst is then the figure of Seed.
+	pool  measure.Sample
+	worst uint64
 }
 
 // GoalOutcome is the verdict of all runs on a [Goal].
@@ -32,7 +42,7 @@ const (
 	GoalMet GoalOutcome = "met"
 	// GoalMissed means that too many have missed it.
 	GoalMissed GoalOutcome = "missed"
-	// GoalUndecided means that too few runs were examined to tell. It is no pass.
+	// GoalUndecided means that too few runs were examined or decided to tell. It is no pass.
 	GoalUndecided GoalOutcome = "undecided"
 )
 
@@ -69,17 +79,39 @@ func (g *Goal) Add(r *Result) (Reading, bool) {
 	one := r.Readings[i]
 	g.Examined++
 	g.IsMaximum = g.IsMaximum || one.IsMaximum
+	pooled, figure := g.Seeds == script.Pooled, uint64(0)
+	if pooled && one.Sample != nil {
+		g.pool, figure = g.pool.With(one.Sample), one.Value
+		g.IsMaximum = measure.IsMaximum(g.pool.Due(uint32(g.Quantile)), uint32(g.Quantile))
+	}
+	if one.Gap != "" && (pooled || !one.Missed) {
+		g.Undecided++
+		g.Gap, g.Remedy = cmp.Or(g.Gap, one.Gap), cmp.Or(g.Remedy, one.Remedy)
+	}
 	if one.Missed {
 		g.Missed++
-		if g.Missed == 1 || r.Seed < g.Seed {
-			g.Seed = r.Seed
+		if g.Missed == 1 || figure > g.worst || (figure == g.worst && r.Seed < g.Seed) {
+			g.Seed, g.worst = r.Seed, figure
 		}
 	}
 	return one, true
 }
 
+// Pooled returns the figure of a pooled limit, and the number of requests that it covers.
+func (g *Goal) Pooled() (figure Reading, requests uint64) {
+	quantile := uint32(g.Quantile)
+	_, missed := g.pool.Exceeds(quantile)
+	value := uint64(g.pool.Latency(quantile))
+	if !missed { // a percentile is rounded up, but was compared exactly
+		value = min(value, g.Bound)
+	}
+	// Requests that were given up can miss a limit that none of the waits exceeds.
+	lowerBound := g.Undecided > 0 || (missed && value < g.Bound)
+	return Reading{Value: value, Missed: missed, LowerBound: lowerBound}, g.pool.Due(quantile)
+}
+
 // wholeShare is a share of 100%.
-const wholeShare script.PPM = 1_000_000
+const wholeShare script.Share = 1_000_000
 
 // Allowed returns how many of the examined runs may miss the limit.
 func (g *Goal) Allowed() uint64 {
@@ -91,18 +123,24 @@ func (g *Goal) Allowed() uint64 {
 
 // Needs returns the fewest examined runs that can meet the goal. For a share, one of so many may miss.
 func (g *Goal) Needs() uint64 {
-	if g.Seeds == 0 {
+	if g.Seeds == 0 || g.Seeds == script.Pooled {
 		return 1
 	}
 	return uint64((wholeShare-1)/(wholeShare-g.Seeds)) + 1
 }
 
-// Outcome compares the counts with the share. A single miss never refutes a share, however few runs were examined.
+// Outcome compares the counts with the share. A single miss never refutes a share, however few runs were examined. The
+// goal is met only if it would be with the undecided runs as misses.
 func (g *Goal) Outcome() GoalOutcome {
+	missed := g.Missed > g.Allowed() && (g.Seeds == 0 || g.Missed > 1)
+	doubtful := g.Missed+g.Undecided > g.Allowed() && g.Undecided > 0
+	if g.Seeds == script.Pooled {
+		_, missed = g.pool.Exceeds(uint32(g.Quantile))
+	}
 	switch {
-	case g.Missed > g.Allowed() && (g.Seeds == 0 || g.Missed > 1):
+	case missed:
 		return GoalMissed
-	case g.Examined < g.Needs():
+	case doubtful || g.Examined < g.Needs():
 		return GoalUndecided
 	}
 	return GoalMet

@@ -18,6 +18,9 @@ func loadName(under *subject.Subject, n testname.Name) (File, error) {
 	if err == nil {
 		f, err = f.Set(settings...)
 	}
+	if err == nil {
+		err = f.checkDistances()
+	}
 	if err == nil && n.Vary != "" {
 		f, err = f.orCase(under).variations(n.Vary)
 	}
@@ -69,4 +72,16 @@ func loadTest(under *subject.Subject, n testname.Name) (File, error) {
 		return File{}, fmt.Errorf("%v: %w", n, err)
 	}
 	return caseFile(c), nil
+}
+
+// checkDistances refuses a user's deployment that places its clients, and leaves out a distance. A minimal file has
+// only the links that its failure needs.
+func (f File) checkDistances() error {
+	if !f.Own() || f.Scenario.ClientRegions() == nil || f.Scenario.Violates() != "" {
+		return nil
+	}
+	if err := f.Scenario.CheckDistances(); err != nil {
+		return script.Errors{{File: f.Path, What: err.Error()}}
+	}
+	return nil
 }

@@ -106,7 +106,7 @@ type Options = verdict.Options
 //
 // # Methods
 //
-//	// At calls f at a virtual time, or as the next event if that time has passed. f may inject faults through
+//	// At calls f at a time of Run.Now, or as the next event if that has passed. f may inject faults through
 //	// Run.World. A step must take place: one that the run never reaches is an error, unless the same function
 //	// has run before, as in a loop. Script itself must choose times within the scenario's duration. A fault
 //	// without an effect is a gap.
@@ -125,7 +125,8 @@ type Options = verdict.Options
 //	// Nodes returns the current state of every node, starting with n1.
 //	Nodes() []observe.NodeView
 //
-//	// Now returns the virtual time of the last event, or the time at which the run stopped.
+//	// Now returns the virtual time of the last event, or the time at which the run stopped. With `start:
+//	// ready`, it counts from the moment at which the cluster is ready, and is 0 until then.
 //	Now() time.Duration
 //
 //	// OnEnd calls f once the cluster has settled and every expectation has held, before the final reads.

@@ -1,7 +1,8 @@
 name: eu-writes
-about: With the leader in the east, the p99 of writes in eu is below 170 ms. A run has about 600 of them.
-duration: 5m
-seeds: 1..5
+about: With the leader in the east, the p99 of writes in eu is below 170 ms.
+start: ready
+duration: 30s
+seeds: 1..50
 cluster: {nodes: 5, election_timeout: 250ms..500ms, heartbeat: 50ms, pre_vote: true, check_quorum: true}
 network:
   latency: 300us..1ms
@@ -12,6 +13,6 @@ network:
     - {between: [west, eu], latency: 68ms..72ms}
 clients: {count: 3, rate: 4/s, timeout: 1s}
 timeline:
-  - {at: 4s, transfer: n1}
+  - {at: 0s, transfer: n1}
 expect:
-  - {during: 5s..5m, on: region(eu), latency: {put: {p99: "< 170ms"}}}
+  - {during: 1s..30s, on: region(eu), latency: {put: {p99: "< 170ms"}}, seeds: pooled}

@@ -1,6 +1,7 @@
 name: failover
 about: 99% of failovers end within 2 s.
-duration: 9s
+start: ready
+duration: 1500ms
 seeds: 1..500
 cluster: {nodes: 5, election_timeout: 250ms..500ms, heartbeat: 50ms, pre_vote: true, check_quorum: true}
 network:
@@ -12,6 +13,6 @@ network:
     - {between: [west, eu], latency: 68ms..72ms}
 clients: {count: 3, rate: 4/s, timeout: 1s}
 timeline:
-  - {at: 4s..4.1s, crash: leader}
+  - {at: 500ms..1s, crash: leader}
 expect:
   - {failover: "< 2s", seeds: 99%}

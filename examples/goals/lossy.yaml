@@ -1,6 +1,7 @@
 name: lossy
 about: A loss of 2% causes no election.
-duration: 25s
+start: ready
+duration: 20s
 seeds: 1..50
 cluster: {nodes: 5, election_timeout: 250ms..500ms, heartbeat: 50ms, pre_vote: true, check_quorum: true}
 network:
@@ -12,6 +13,6 @@ network:
     - {between: [west, eu], latency: 68ms..72ms}
 clients: {count: 3, rate: 4/s, timeout: 1s}
 timeline:
-  - {during: 5s..25s, network: {loss: 2%}}
+  - {during: 0s..20s, network: {loss: 2%}}
 expect:
-  - {during: 5s..25s, elections: 0}
+  - {elections: 0}

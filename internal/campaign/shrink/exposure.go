@@ -224,7 +224,7 @@ func failedRound(sc *script.Scenario, after script.After, w *watched) script.Wan
 		}
 		var last time.Duration
 		want, last = after.From(c.At, sc.Duration)
-		if last >= w.result.At {
+		if last >= inFile(&w.result, w.result.At) {
 			break
 		}
 	}

@@ -118,7 +118,7 @@ func (s *shrinker) dropEnds(i int) {
 
 // cutOff ends the scenario where the failure shows, and takes away what starts only then.
 func (s *shrinker) cutOff() {
-	at := s.result.At
+	at := inFile(&s.result, s.result.At)
 	if s.late() {
 		s.halveDuration()
 		return

@@ -101,7 +101,14 @@ func (s *shrinker) spent() bool { return s.runs >= s.o.Runs || s.events >= s.o.E
 func (s *shrinker) expired() bool { return s.better > 0 && s.o.Stop != nil && s.o.Stop() }
 
 // late reports whether the failure appears only after the scenario's duration, while the cluster settles.
-func (s *shrinker) late() bool { return s.atEnd || s.result.At > s.now.Scenario.Duration }
+func (s *shrinker) late() bool {
+	return s.atEnd || inFile(&s.result, s.result.At) > s.now.Scenario.Duration
+}
+
+// inFile converts a time of a run to one of its scenario, which may count from `start: ready`. Earlier times become 0.
+func inFile(r *scenarios.Result, t time.Duration) time.Duration {
+	return max(t-r.Measurements.ReadyAt, 0)
+}
 
 // run executes a scenario, or finds its result in the memo.
 func (s *shrinker) run(f scenarios.File, seed uint64) (res scenarios.Result) {
@@ -156,7 +163,7 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 	}
 	s.tried[string(text)] = true
 	f, err := s.parseCandidate(sc, text)
-	if err != nil {
+	if err != nil || (f.Scenario.ClientRegions() != nil && s.losesDistance(f.Scenario)) {
 		return false
 	}
 	seed, res, ok := s.failing(f)
@@ -176,6 +183,11 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 		s.o.Each(s.runs, len(f.Scenario.Timeline))
 	}
 	return true
+}
+
+// losesDistance reports whether a change would make the file unfit to be kept as a test.
+func (s *shrinker) losesDistance(sc *script.Scenario) bool {
+	return sc.CheckDistances() != nil && s.now.Scenario.CheckDistances() == nil
 }
 
 // failing looks for a seed with which a scenario fails, or sees that it fails with every one that it has to fail with.
@@ -318,8 +330,31 @@ func (s *shrinker) watchRun(f scenarios.File, seed uint64) watched {
 			w.completions = verdict.Completions(r)
 		}
 		w.result = f.Run(seed, o)
+		w.useTimesOfFile()
 		return w
 	})
 	s.count(q, w.result.Events)
 	return w
+}
+
+// useTimesOfFile applies [inFile] to the events, and drops the timers and losses that no entry could precede.
+func (w *watched) useTimesOfFile() {
+	convert := func(t *time.Duration) { *t = inFile(&w.result, *t) }
+	w.timers = slices.DeleteFunc(w.timers, func(f firing) bool { return f.at < w.result.Measurements.ReadyAt })
+	w.lost = slices.DeleteFunc(w.lost, func(l loss) bool { return l.at < w.result.Measurements.ReadyAt })
+	for i := range w.timers {
+		convert(&w.timers[i].at)
+	}
+	for i := range w.lost {
+		convert(&w.lost[i].at)
+	}
+	for i := range w.started {
+		convert(&w.started[i].At)
+	}
+	for i := range w.completions {
+		convert(&w.completions[i].At)
+	}
+	if w.firstLeader != never {
+		convert(&w.firstLeader)
+	}
 }

@@ -22,7 +22,7 @@ func (s *shrinker) cutDown() {
 	duration := s.now.Scenario.Duration
 	warmUp := roundUp(4*s.now.Scenario.Cluster.ElectionTimeout.Max, time.Second)
 	for length := max(duration/64, 4*warmUp).Round(time.Second); length <= duration/2; length *= 4 {
-		last := min(roundUp(failureEnd(&s.result)+length/4, time.Second), duration)
+		last := min(roundUp(inFile(&s.result, failureEnd(&s.result))+length/4, time.Second), duration)
 		for end := last; end > 0 && !s.spent(); end -= length / 2 {
 			for _, keepLasting := range []bool{false, true} {
 				if s.try(startingAt(endingAt(s.now.Scenario, end), max(end-length, warmUp), warmUp, keepLasting)) {

@@ -3,6 +3,7 @@ package triage
 import (
 	"fmt"
 	"math"
+	"time"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/testname"
@@ -19,7 +20,7 @@ const closeChance = 0.05
 // IsClose reports whether a cluster that misses a limit exactly as often as it may would give the goal's count, or one
 // further from its bound, more than one time in 20. It only advises, so floating point changes no verdict.
 func IsClose(g *scenarios.Goal) bool {
-	if g.Seeds == 0 || g.Outcome() == scenarios.GoalUndecided {
+	if g.Seeds == 0 || g.Seeds == script.Pooled || g.Outcome() == scenarios.GoalUndecided {
 		return false
 	}
 	logFactorial := func(k float64) float64 {
@@ -55,10 +56,15 @@ func GoalCount(g *scenarios.Goal) string {
 	switch {
 	case g.Examined == 0:
 		return "no run had anything to measure"
-	case g.Outcome() == scenarios.GoalUndecided:
+	case g.Seeds == script.Pooled:
+		text = describePool(g)
+	case g.Examined < g.Needs() && g.Outcome() == scenarios.GoalUndecided:
 		text += fmt.Sprintf(", and it takes %s to tell", phrase.Grouped(g.Needs()))
 	default:
 		text += fmt.Sprintf(", and %s may", phrase.Grouped(g.Allowed()))
+	}
+	if g.Undecided > 0 {
+		text += fmt.Sprintf("; in %s, %s", phrase.Count(g.Undecided, "run"), g.Gap)
 	}
 	if IsClose(g) {
 		text += "; that is close, so other seeds could change the verdict"
@@ -69,18 +75,33 @@ func GoalCount(g *scenarios.Goal) string {
 	return text
 }
 
+func describePool(g *scenarios.Goal) string {
+	figure, requests := g.Pooled()
+	value := time.Duration(figure.Value).Round(time.Microsecond).String()
+	if figure.LowerBound {
+		value = ">" + value
+	}
+	return fmt.Sprintf("it was %s for the %s of %s", value, phrase.Count(requests, "request"),
+		phrase.Count(g.Examined, "run"))
+}
+
 // PercentileIsMaximum describes [scenarios.Goal].IsMaximum.
 const PercentileIsMaximum = "some runs had so few requests that this percentile is their maximum"
 
 // GoalRemedy returns the advice for an undecided goal.
 func GoalRemedy(g *scenarios.Goal) string {
-	if g.Examined == 0 {
+	switch seeds := g.File.Scenario.Seeds; {
+	case g.Examined == 0:
 		return "make the timeline cause what it measures"
+	case g.Undecided > 0:
+		return g.Remedy
+	case seeds.Len() == 1 && seeds[0].First >= g.Needs():
+		return fmt.Sprintf("run more seeds: seeds: %v is one seed, so write 1..%[1]v", seeds)
 	}
 	return "run more seeds"
 }
 
-// MissedRun identifies the first run that has missed a goal. Its name has the setting that makes the miss an ordinary
+// MissedRun identifies a run that has missed a goal. Its name has the setting that makes the miss an ordinary
 // failure, which can be explained and shrunk.
 func MissedRun(g *scenarios.Goal) *scenarios.Result {
 	path := g.File.Path

@@ -256,10 +256,9 @@ func TestRetestRepeatsTheWarningsOfRun(t *testing.T) {
 name: x
 duration: 4s
 seeds: 1..2
-timeline: [{during: 0s..2s, partition: [n1, n2, n3]}]
-expect: {leaderless: "< 1s"}
+expect: [{leader: elected}, {commits: 0, subject: etcd}]
 `})
-	const warning = "warning in 2 of 2 runs: x: leaderless leaves out the wait for the first leader"
+	const warning = "warning in 2 of 2 runs: x: line 5 is expected only of etcd"
 	for _, command := range []string{"run --details", "retest --failed 9/9", "retest --failed 9/9 --json"} {
 		require.Contains(t, exits(t, console.ExitPass, command+" x.yaml"), warning)
 	}

@@ -83,7 +83,9 @@ func TestFewerSeedsLeaveAShareUntested(t *testing.T) {
 	exits(t, console.ExitViolation, "replay goal.yaml@expect.seeds=100% --seed 7")
 	exits(t, console.ExitViolation, "run goal.yaml --seeds 7..8")
 	exits(t, console.ExitInconclusive, "sweep goal.yaml --seed 7")
-	require.Contains(t, exits(t, console.ExitPass, "fuzz goal.yaml --deadlines --count 3"), "expect.seeds is not checked")
+	out := exits(t, console.ExitInconclusive, "fuzz goal.yaml --deadlines --count 3")
+	require.Contains(t, out, "expect.seeds is not checked")
+	exits(t, console.ExitViolation, "fuzz goal.yaml@expect.seeds=100% --deadlines --count 3")
 }
 
 func TestMissedShareReplaysAndShrinks(t *testing.T) {

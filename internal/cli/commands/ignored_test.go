@@ -41,6 +41,14 @@ func TestEveryCommandNamesIgnoredSettings(t *testing.T) {
 	require.NotContains(t, got.out+got.err, "batch_delay has no effect")
 }
 
+func TestSweepRefusesToVaryAnIgnoredKey(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": ignoredSetting})
+	got := mysim(t, mine("v1"), "sweep", "a.yaml", "--vary", "cluster.max_apply=1,2")
+	require.Equal(t, 2, got.code, got.out)
+	require.Contains(t, got.err, "cluster.max_apply has no effect")
+	require.Empty(t, got.out)
+}
+
 func TestFuzzNamesADroppedDeadline(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": ignoredSetting})
 	require.Contains(t, raftsim(t, "fuzz", "a.yaml", "--count", "2").out, "a.yaml:6: expect.leader is not checked")

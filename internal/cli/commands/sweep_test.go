@@ -118,11 +118,10 @@ func TestSweepGivesTheSeedOfAWarning(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": `
 name: x
 duration: 4s
-timeline: [{during: 0s..2s, partition: [n1, n2, n3]}]
-expect: {leaderless: "< 1s"}
+expect: [{leader: elected}, {elections: ">= 1", subject: etcd}]
 `})
-	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 7..8 --vary timeline.0.during=0s..1ms,0s..2s")
-	require.Regexp(t, `warning in 2 of 4 runs: .*\n  replay: .*during=0s..2s'? --seed 7\n`, out)
+	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 7..8 --vary expect.1.subject=raftsim,etcd")
+	require.Regexp(t, `warning in 2 of 4 runs: .*\n  replay: .*subject=etcd'? --seed 7\n`, out)
 	require.Equal(t, 1, strings.Count(out, "warning in"))
 }
 
@@ -158,15 +157,18 @@ func TestSweepAcceptsKnownFailures(t *testing.T) {
 	exits(t, console.ExitUsage, "sweep a.yaml --known missing.yaml")
 }
 
-func TestSweepCountsTheWaitForALateFirstLeader(t *testing.T) {
+func TestSweepMarksTheOutagesAfterALateFirstLeader(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": leaderCrash})
 	const command = "sweep a.yaml@duration=8s@timeline.0.crash=all@timeline.0.for=100ms " +
 		"--vary cluster.election_timeout=150ms..300ms,2s..4s"
 	out := exits(t, console.ExitPass, command)
 	require.Equal(t, 1, strings.Count(out, "10 had no leader yet at 1s"), out)
-	require.Regexp(t, `higher: failover .* downtime `, out)
 	require.Contains(t, out, "mean first_leader")
-	require.Regexp(t, `unknown, .*latency_max`, out)
+	require.Regexp(t, `unknown, .*failover, .*downtime, .*latency_max`, out)
+
+	out = exits(t, console.ExitPass, strings.Replace(command, "a.yaml", "a.yaml@start=ready", 1))
+	require.NotContains(t, out, "had no leader yet")
+	require.Regexp(t, `higher: failover .* downtime `, out)
 }
 
 func TestSweepLeavesSettlingOutOfItsCounts(t *testing.T) {

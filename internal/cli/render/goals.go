@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/cli/sweep"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -74,7 +75,11 @@ type goalRecord struct {
 	Examined uint64 `json:"examined"`
 	Missed   uint64 `json:"missed"`
 	Allowed  uint64 `json:"allowed"`
-	Replay   string `json:"replay,omitempty"`
+	// Undecided of the examined runs have only a lower bound.
+	Undecided uint64 `json:"undecided,omitempty"`
+	// Figure is set for a pooled limit, in seconds.
+	Figure *float64 `json:"figure,omitempty"`
+	Replay string   `json:"replay,omitempty"`
 }
 
 func goalRecords(s console.Streams, m *mutant.Flag, row *assess.Row) (records []goalRecord) {
@@ -83,6 +88,11 @@ func goalRecords(s console.Streams, m *mutant.Flag, row *assess.Row) (records []
 			record := goalRecord{
 				File: g.File.Path, Goal: g.String(), Outcome: outcome, Close: triage.IsClose(g),
 				Seeds: row.Seeds.String(), Examined: g.Examined, Missed: g.Missed, Allowed: g.Allowed(),
+				Undecided: g.Undecided,
+			}
+			if g.Seeds == script.Pooled {
+				figure, _ := g.Pooled()
+				record.Figure = sweep.FigureOf(g.Goal, figure)
 			}
 			_, record.Line = triage.GoalLine(g)
 			if g.Missed > 0 {
@@ -99,13 +109,14 @@ type readingRecord struct {
 	Goal   string `json:"goal"`
 	Missed bool   `json:"missed"`
 	// Figure is in seconds if it is a time, and absent if the goal has none.
-	Figure *float64 `json:"figure,omitempty"`
+	Figure     *float64 `json:"figure,omitempty"`
+	LowerBound bool     `json:"lower_bound,omitempty"`
 }
 
 func readingRecords(s console.Streams, file scenarios.File, r *scenarios.Result) (records []readingRecord) {
 	for _, g := range file.Goals(s.Subject) {
 		if one, examined := g.Add(r); examined {
-			records = append(records, readingRecord{g.String(), one.Missed, sweep.FigureOf(g.Goal, one)})
+			records = append(records, readingRecord{g.String(), one.Missed, sweep.FigureOf(g.Goal, one), one.LowerBound})
 		}
 	}
 	return records

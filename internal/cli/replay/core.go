@@ -119,7 +119,7 @@ func (f *replayFlags) writeCore(s console.Streams, file scenarios.File, seed uin
 
 // due reports whether the run has reached --at or --event, if either is given.
 func (d *coreDump) due() bool {
-	return d.run != nil && d.run.Now() >= d.at.Value && uint64(d.run.Event()) >= d.event.Value
+	return d.run != nil && d.run.World().Now() >= d.at.Value && uint64(d.run.Event()) >= d.event.Value
 }
 
 func (d *coreDump) atEnd(*scenarios.Run) {
@@ -155,7 +155,7 @@ func (d *coreDump) take() {
 	d.done = true
 	d.run.World().Stop()
 	if err := d.write(); errors.Is(err, source.ErrNoProcess) {
-		d.err = fmt.Errorf("--core: %v runs no process at %v; choose another time or node", d.node, d.run.Now())
+		d.err = fmt.Errorf("--core: %v runs no process at %v; choose another time or node", d.node, d.run.World().Now())
 	} else if err != nil {
 		d.err = fmt.Errorf("--core: %w", err)
 	}
@@ -185,9 +185,9 @@ func (d *coreDump) write() error {
 	if err := errors.Join(snapshot.WriteCore(sparse, executable), file.Close()); err != nil {
 		return err
 	}
-	d.moment = fmt.Sprintf("at %v, after event %d", d.run.Now(), d.run.Event())
+	d.moment = fmt.Sprintf("at %v, after event %d", d.run.World().Now(), d.run.Event())
 	if d.core.line.Given {
-		d.moment = fmt.Sprintf("before %v, at %v, in event %d", d.core.line.Value, d.run.Now(), d.run.Event())
+		d.moment = fmt.Sprintf("before %v, at %v, in event %d", d.core.line.Value, d.run.World().Now(), d.run.Event())
 	}
 	command, err := d.debugger(snapshot)
 	if err != nil {

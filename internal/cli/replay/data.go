@@ -25,7 +25,7 @@ func (f *replayFlags) saveData(s console.Streams, file scenarios.File, seed uint
 	o.AtEnd = func(r *scenarios.Run) {
 		if nodes, ok := r.World().Resource().(interface{ SaveData(dir string) error }); ok {
 			if err = nodes.SaveData(dir); err == nil {
-				s.Sayf("saved the data directories at %v in %s\n", r.Now(), dir)
+				s.Sayf("saved the data directories at %v in %s\n", r.World().Now(), dir)
 			}
 		}
 	}

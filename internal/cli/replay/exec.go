@@ -50,7 +50,7 @@ func (f *replayFlags) execAt(s console.Streams, file scenarios.File, seed uint64
 	var err error
 	reached := false
 	o.AtEnd = func(r *scenarios.Run) {
-		if reached = r.Now() >= f.at.Value && !r.World().Stopped(); reached {
+		if reached = r.World().Now() >= f.at.Value && !r.World().Stopped(); reached {
 			r.Watch().Blind = true
 			err = execAll(s, r, requests)
 		}
@@ -74,7 +74,7 @@ func execAll(s console.Streams, r *scenarios.Run, requests []execRequest) error 
 			return err
 		}
 		for _, id := range nodes {
-			s.Sayf("%v at %v: %s\n", id, r.Now(), request.command)
+			s.Sayf("%v at %v: %s\n", id, r.World().Now(), request.command)
 			code, err := execOn(s, r, id, request.command)
 			if err != nil {
 				return fmt.Errorf("--exec: %w", err)
@@ -110,7 +110,7 @@ func execTargets(r *scenarios.Run, target string) ([]raftdef.NodeID, error) {
 	case len(nodes) > 0:
 		return nodes, nil
 	case target == "leader" || target == "all":
-		return nil, fmt.Errorf("--exec: no node matches %s at %v; name a node, or choose another --at", target, r.Now())
+		return nil, fmt.Errorf("--exec: no node matches %s at %v; name a node, or choose another --at", target, r.World().Now())
 	}
 	return nil, fmt.Errorf("--exec: there is no node %q; want n1 to n%d, leader or all", target, len(r.Watch().Nodes()))
 }

@@ -105,7 +105,7 @@ func (d *replayDetails) collect(f *replayFlags, o scenarios.Options) scenarios.O
 	}
 	if f.stops() {
 		o.AtEnd = func(r *scenarios.Run) {
-			d.State = &stateRecord{Event: uint64(r.Event()), AtS: r.Now().Seconds()}
+			d.State = &stateRecord{Event: uint64(r.Event()), AtS: r.World().Now().Seconds()}
 			for _, v := range r.Nodes() {
 				d.State.Nodes = append(d.State.Nodes, observe.ReportOf(v))
 			}

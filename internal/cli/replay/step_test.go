@@ -191,6 +191,17 @@ func TestBranchOfAGeneratedSeedOrATrace(t *testing.T) {
 	}
 }
 
+func TestSteppingOpensAtAnOutageAndBranchesAfterTheStart(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.yaml")
+	require.NoError(t, os.WriteFile(path, []byte("start: ready\nduration: 1s\ncluster: {election_timeout: 5s..6s}\n"+
+		"timeline: [{at: 100ms, crash: leader}]\nexpect: {failover: '< 2s'}"), 0o600))
+	require.Contains(t, stepThrough(t, "! timeout: follower\n", path), "this branch: pass")
+	out := stepThrough(t, "g 1s\n! crash: n1\n", path)
+	require.Contains(t, out, "cannot branch before the cluster is ready")
+	advice := regexp.MustCompile(`with (g \S+), and n`).FindStringSubmatch(out)
+	require.Contains(t, stepThrough(t, advice[1]+"\nn\n! pause: follower, for: 1ms\n", path), "this branch: ")
+}
+
 func TestNoBranchAfterTheDuration(t *testing.T) {
 	out := stepThrough(t, "g 99999\n! crash: n1\n", "rules/one-vote-per-term")
 	require.Contains(t, out, "cannot branch after the scenario's duration")

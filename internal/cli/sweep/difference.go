@@ -58,7 +58,7 @@ func (s *Sweep) Compare(c *Combination) {
 	for i := range c.Distributions {
 		d := &c.Distributions[i]
 		if base := first.Distribution(d.Metric); base != nil {
-			d.Difference = difference(first.comparable(base), c.comparable(d), risk)
+			d.Difference = difference(base.samples, d.samples, risk)
 		}
 	}
 }

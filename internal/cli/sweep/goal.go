@@ -37,6 +37,13 @@ func (g *Goal) summarize(readings []scenarios.Reading) {
 	})
 	last := uint64(len(readings) - 1)
 	g.best, g.figure, g.worst = readings[0], readings[last-g.Allowed()], readings[last]
+	// The figure would rise if a lower bound below it did.
+	g.figure.LowerBound = slices.ContainsFunc(readings[:last-g.Allowed()+1], func(r scenarios.Reading) bool {
+		return r.LowerBound
+	})
+	if g.Seeds == script.Pooled {
+		g.figure, _ = g.Pooled()
+	}
 }
 
 // inUnit converts a figure or a bound to seconds if it is a time.
@@ -70,8 +77,7 @@ func (g *Goal) value() string {
 		return fmt.Sprintf("%d of %d", g.Examined-g.Missed, g.Examined)
 	}
 	text := formatIn(g.Unit, inUnit(g.Goal.Goal, g.figure.Value))
-	isUpperBound := g.Op == script.Less || g.Op == script.LessEqual
-	if isUpperBound && g.figure.Missed && g.figure.Value < g.Bound { // the outage or the request never ended
+	if g.figure.LowerBound {
 		return ">" + text
 	}
 	return text
@@ -82,8 +88,12 @@ func (g *Goal) cell() string {
 	switch outcome := g.Outcome(); {
 	case g.Examined == 0:
 		return obligation.NotShown.String()
+	case outcome == scenarios.GoalMissed && g.Seeds == script.Pooled:
+		return "missed: " + g.value()
 	case outcome == scenarios.GoalMissed:
 		return fmt.Sprintf("%d missed: %s", g.Missed, g.value())
+	case outcome == scenarios.GoalUndecided && g.Undecided > 0:
+		return fmt.Sprintf("%d undecided: %s", g.Undecided, g.value())
 	case outcome == scenarios.GoalUndecided:
 		return "too few seeds: " + g.value()
 	case triage.IsClose(&g.Goal):
@@ -95,7 +105,7 @@ func (g *Goal) cell() string {
 // unmet reports whether the goal keeps its setting from passing. Whether a limit for every run may lack evidence is for
 // the combination's assessment to say.
 func (g *Goal) unmet() bool {
-	return g.Outcome() == scenarios.GoalMissed || (g.Outcome() == scenarios.GoalUndecided && g.Seeds != 0)
+	return g.Outcome() != scenarios.GoalMet && (g.Seeds != 0 || g.Missed+g.Undecided > 0)
 }
 
 // distance ranks the goals that were missed: by how far the figure is from the limit, or else by the share of misses.
@@ -111,6 +121,7 @@ func (g *Goal) json(p Program) map[string]any {
 	object := map[string]any{
 		"line": line, "goal": g.String(), "outcome": g.Outcome(), "close": triage.IsClose(&g.Goal),
 		"examined": g.Examined, "missed": g.Missed, "allowed": g.Allowed(),
+		"undecided": g.Undecided, "lower_bound": g.figure.LowerBound,
 	}
 	if g.hasFigure() {
 		object["limit"], object["figure"] = rounded(inUnit(g.Goal.Goal, g.Bound)), FigureOf(g.Goal.Goal, g.figure)
@@ -129,7 +140,7 @@ func withSoftGoals(sc script.Scenario) *script.Scenario {
 		case script.Always, script.Liveness, script.UncheckedHistory:
 		default:
 			if script.IsGoal(e.Want) {
-				sc.Expect[i].Seeds = 1 // with any share, a miss is only recorded
+				sc.Expect[i].Seeds = cmp.Or(e.Seeds, 1) // with any share, a miss is only recorded
 			} else {
 				sc.Expect[i].Want = script.Always{} // keeps the indexes of the goals
 			}

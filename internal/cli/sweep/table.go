@@ -20,7 +20,7 @@ func (c *Combination) Outcome() string {
 		text += fmt.Sprintf(", %d never recovered (> marks a lower bound)", c.Unrecovered)
 	}
 	if c.LateStarts > 0 {
-		text += fmt.Sprintf(", %d had no leader yet at %v (the wait from then on counts as an outage)",
+		text += fmt.Sprintf(", %d had no leader yet at %v (> marks a lower bound; add start: ready)",
 			c.LateStarts, c.leaderDue)
 	}
 	if !c.Complete() {

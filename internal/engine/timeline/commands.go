@@ -11,16 +11,15 @@ import (
 	"raftsim/sim"
 )
 
-// startTimeline schedules the timeline, unless the subject has workload commands. Their set-up then comes first, and
-// [Play.BeginFaults] follows it.
+// startTimeline schedules the timeline, unless the subject has workload commands or the scenario starts when the
+// cluster is ready. [Play.BeginFaults] then follows the set-up.
 func (p *Play) startTimeline() {
-	plan := p.caps.Commands
-	if plan == nil {
+	if plan := p.caps.Commands; plan != nil {
+		p.commands = template.NewRunner(plan, template.Env{World: p.World, Note: p.Watch.Note, Fail: p.commandFailed})
+		p.FaultFreeLinks()
+	} else if !p.Scenario.StartsReady {
 		p.timeline.schedule()
-		return
 	}
-	p.commands = template.NewRunner(plan, template.Env{World: p.World, Note: p.Watch.Note, Fail: p.commandFailed})
-	p.FaultFreeLinks()
 }
 
 // FaultFreeLinks makes all links those of a local network. Commands that run without faults may rely on short timeouts,
@@ -42,15 +41,23 @@ func (p *Play) resetLinks(settings func(from, to raftdef.NodeID) (sim.Link, *fau
 // Commands returns the runner of the subject's workload commands, or nil if it has none.
 func (p *Play) Commands() *template.Runner { return p.commands }
 
-// BeginFaults starts the timeline and the drivers, once the workload is set up. It postpones the times of the scenario,
-// which must not be shared, as far as necessary.
-func (p *Play) BeginFaults() {
-	if delay := template.Postpone(p.Scenario, p.World.Now()); delay > 0 {
+// BeginFaults starts the timeline and any drivers, once the cluster and the workload are set up. It postpones the times
+// of the scenario, which must not be shared, and returns by how much.
+func (p *Play) BeginFaults() time.Duration {
+	delay := template.Postpone(p.Scenario, p.World.Now())
+	if p.Scenario.StartsReady {
+		p.Watch.Note("the cluster is ready; the times of the scenario count from here")
+	} else if delay > 0 {
 		p.Watch.Note("workload: the set-up postpones all times of the scenario by %v", delay)
+	}
+	if p.commands == nil {
+		p.timeline.schedule()
+		return delay
 	}
 	p.resetLinks(p.layeredLink)
 	p.timeline.schedule()
 	p.commands.StartDrivers()
+	return delay
 }
 
 // EndEarly makes the present the end of the scenario, and undoes the timeline entries that would end later.

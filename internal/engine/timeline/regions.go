@@ -23,10 +23,11 @@ func (p *Play) RegionOf(client int) *script.Region {
 	return p.homes[(client-1)%len(p.homes)]
 }
 
-func (p *Play) placeClient(c sim.ClientID) {
+// placeClient implements [workload.Env].Place.
+func (p *Play) placeClient(c sim.ClientID) []raftdef.NodeID {
 	home := p.RegionOf(int(c))
 	if home == nil {
-		return
+		return nil
 	}
 	p.World.PlaceClient(c, sim.Placement{
 		Like: (c-1)%sim.ClientID(len(p.homes)) + 1,
@@ -35,6 +36,7 @@ func (p *Play) placeClient(c sim.ClientID) {
 			return p.forClients(b.finish())
 		},
 	})
+	return home.Nodes
 }
 
 // configuredClientLink is [Play.configuredLink] for the clients of a region. They reach a node elsewhere as well as the

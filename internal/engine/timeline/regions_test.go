@@ -1,6 +1,7 @@
 package timeline_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"raftsim/internal/model/script"
 	"raftsim/internal/selftest/scenariotest"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -151,4 +153,33 @@ func TestLatencyOfChosenClients(t *testing.T) {
 		seen[slowest] = true
 	}
 	require.Len(t, seen, 4)
+}
+
+// twoSites has a large site with the leader, which is cut off, and a client at the other.
+const twoSites = `
+start: ready
+duration: 6s
+cluster: {nodes: 9, election_timeout: 1s..1500ms, pre_vote: true, check_quorum: true}
+network:
+  regions: {a: [n1, n2, n3, n4, c1], b: [n5, n6, n7, n8, n9, c2]}
+  links: [{between: [a, b], latency: 5ms}]
+clients: {count: 2, timeout: 1s, mix: {put: 100%}}
+timeline: [{at: 0s, transfer: n1}, {during: 1s..6s, partition: [[region(a)], rest]}]
+`
+
+func TestDowntimeOfARegionWhoseClientTriesItsOwnNodesFirst(t *testing.T) {
+	for seed := range uint64(5) {
+		var first raftdef.NodeID
+		r := scenariotest.Parse(t, twoSites+`expect: {downtime: "< 4500ms", on: region(b)}`).Run(seed, scenarios.Options{
+			Trace: func(e *sim.Event) {
+				if e.Kind == sim.EventRequest && e.Client == 2 {
+					first = cmp.Or(first, e.Node)
+				}
+			},
+		})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.GreaterOrEqual(t, first, raftdef.NodeID(5))
+		r = scenariotest.Parse(t, twoSites+`expect: {downtime: "< 4500ms", on: region(a)}`).Run(seed, scenarios.Options{})
+		require.Equal(t, "timing/downtime", r.ID, r.Line())
+	}
 }

@@ -83,7 +83,7 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		lags + "expect: {replicas: identical}":             true,
 		"network: {loss: 100%}\nexpect: {liveness: core}":  true,
 
-		lost + `expect: {latency: {p50: "< 2s"}}`:                                  true,
+		lost + `expect: {during: 0s..3s, latency: {p50: "< 2s"}}`:                  true,
 		lost + `expect: {during: 1s..3s, commits: ">= 1"}`:                         true,
 		lost + "expect: {during: 2s..6s, elections: 0}":                            true,
 		lost + `expect: {during: 3s..6s, rpcs: "< 5000"}`:                          true,
@@ -94,7 +94,6 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		slowTimeouts + twoClients + lateTransfer:                                   false,
 		"cluster: {election_timeout: 2s..3s}\ntimeline: [{at: 4s, crash: leader}]": false,
 		slowTimeouts + twoClients + "timeline: [{at: 4400ms, crash: leader}]":      false,
-		stuck + `expect: {downtime: "< 2h"}`:                                       true,
 		"cluster: {election_timeout: 6s..7s}":                                      false,
 		slowTimeouts + "timeline: [{during: 1s..5900ms, crash: all}]":              false,
 
@@ -179,17 +178,17 @@ func TestAvailabilityHasTheFiguresOfSweeps(t *testing.T) {
 
 func TestLagNamesAMemberThatItLeavesOut(t *testing.T) {
 	for _, c := range []struct{ fault, on, want string }{
-		{"{at: 2s, crash: n3}", ", on: n3", "lag leaves out n3 while it is down"},
-		{"{during: 2s..2100ms, crash: n3}", "", "lag leaves out n3 while it is down"},
-		{"{at: 2s, pause: n3}", ", on: n3", "lag leaves out n3, which is paused"},
+		{"{at: 2s, crash: n3}", ", on: n3", "lag on n3: it was down"},
+		{"{during: 2s..2100ms, crash: n3}", "", "lag on n3: it was down"},
+		{"{at: 2s, pause: n3}", ", on: n3", "lag on n3: it was paused"},
 		{"{at: 2s, crash: n3}", ", on: n2", ""},
 		{"{at: 5s, crash: n3}", ", on: n3", ""},
 	} {
 		r := scenariotest.Play(t, "duration: 6s\n"+twoClients+"timeline: ["+c.fault+"]\n"+
 			"expect: {during: 1s..4s, lag: '< 1000'"+c.on+"}", scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		_, warning, _ := strings.Cut(strings.Join(r.Warnings, "\n"), ": ")
-		require.Equal(t, c.want, warning, c)
+		require.Equal(t, c.want, strings.Join(r.NotExercised, "\n"), c)
+		require.Empty(t, r.Warnings)
 	}
 }
 

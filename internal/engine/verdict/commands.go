@@ -6,7 +6,6 @@ import (
 
 	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/observe"
-	"raftsim/internal/engine/progress"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -21,8 +20,8 @@ const commandPoll = 50 * time.Millisecond
 
 // waitFor runs until a condition holds or a time has passed, and reports whether it holds.
 func (r *Run) waitFor(limit time.Duration, condition func() bool) (met, ok bool) {
-	start := r.Now()
-	afterFirstPoll := func() bool { return r.Now() > start && condition() }
+	start := r.now()
+	afterFirstPoll := func() bool { return r.now() > start && condition() }
 	outcome := await.Until(r.play.World, r.playUntil, start+limit, commandPoll, afterFirstPoll)
 	return outcome == await.Met, outcome != await.Ended
 }
@@ -31,15 +30,14 @@ func (r *Run) waitFor(limit time.Duration, condition func() bool) (met, ok bool)
 func (r *Run) playScenario() bool {
 	commands := r.play.Commands()
 	if commands == nil {
-		return r.playUntil(r.scenario.Duration)
+		return r.awaitReady() && r.playUntil(r.scenario.Duration)
 	}
 	if !r.setUp(commands) {
 		return false
 	}
-	r.play.BeginFaults()
-	r.expect.init(r)
+	r.beginTimeline()
 	mayEnd := template.MayEndEarly(r.scenario)
-	early, ok := r.waitFor(r.scenario.Duration-r.Now(), func() bool { return mayEnd && !commands.Driving() })
+	early, ok := r.waitFor(r.scenario.Duration-r.now(), func() bool { return mayEnd && !commands.Driving() })
 	if early {
 		r.watch.Note("workload: no driver is left, so the faults end")
 		r.play.EndEarly()
@@ -74,8 +72,7 @@ func (r *Run) awaitCluster(commands *template.Runner) bool {
 	// The watch counts the wire as evidence only from the first message on, and a single node sends none.
 	awaitsMessages := caps.Has(capability.WireElections) && r.scenario.Cluster.Nodes > 1
 	writes := caps.Has(capability.Writes) && r.scenario.Clients.Count > 0 && r.scenario.Clients.Mix.Get < 1_000_000
-	bound := r.startup() + progress.Rounds*r.progress.Round(nil, r.scenario.Network.Latency.Max)
-	_, ok := r.waitFor(bound, func() bool {
+	_, ok := r.waitFor(r.patience(), func() bool {
 		switch {
 		case !commands.Listening() || !r.play.Ready():
 			return false
@@ -141,7 +138,7 @@ func (r *Run) finishCommands() bool {
 		f := finding(failure.CannotCheck, failure.Fields{
 			Reason: script.Workload, Text: "no workload command completed, and none evaluated an assertion",
 		})
-		f.Kind, f.At = observe.Unsettled, r.Now()
+		f.Kind, f.At = observe.Unsettled, r.now()
 		r.watch.Found(f)
 	}
 	return true

@@ -10,7 +10,7 @@ import (
 func (r *Run) addToCounter(name string, n uint64) {
 	for i := range r.counters {
 		if c := &r.counters[i]; c.Name == name {
-			if r.play == nil || r.Now() <= r.scenario.Duration {
+			if r.play == nil || r.now() <= r.scenario.Duration {
 				c.Value += n
 			}
 			return

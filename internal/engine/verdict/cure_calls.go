@@ -24,7 +24,7 @@ func (g *goalWatch) answersRead() bool {
 	r, c := g.r, &g.calls
 	clients, ok := r.play.Workload().(*workload.KeyValue)
 	switch {
-	case !ok || !g.leaderLasts() || g.leader() == g.Node || r.Now() < g.begun+r.startup() || !g.follows():
+	case !ok || !g.leaderLasts() || g.leader() == g.Node || r.now() < g.begun+r.startup() || !g.follows():
 		c.read = nil
 	case c.read != nil && (c.read.OK || c.read.Refused):
 		return true
@@ -39,7 +39,7 @@ func (g *goalWatch) follows() bool {
 	p, leader := g.p, g.leader()
 	if p.OnWire() {
 		s := p.Wire(g.Node)
-		return s.Term == p.Wire(leader).Term && s.AckedAt > g.r.Now()-g.callTimeout()
+		return s.Term == p.Wire(leader).Term && s.AckedAt > g.r.now()-g.callTimeout()
 	}
 	return g.r.watch.Node(g.Node).Seen.Term == g.r.watch.Node(leader).Seen.Term
 }

@@ -80,7 +80,7 @@ type goalWatch struct {
 func newGoalWatch(r *Run, p *progress.Quorum, goal Goal) *goalWatch {
 	w := r.watch
 	g := &goalWatch{Goal: goal, r: r, p: p, last: w.Commit, commit: w.Commit, members: w.Members.Index}
-	g.begun, g.busyAt = r.Now(), r.Now()
+	g.begun, g.busyAt = r.now(), r.now()
 	g.delivered = r.play.World.Counters().Delivered
 	if leader := w.Leader(); leader != raftdef.None {
 		g.last = max(g.last, p.LastIndex(leader))
@@ -125,7 +125,7 @@ func (g *goalWatch) countMessages() {
 	}
 	g.excess += g.delivered - calm
 	if g.Kind == Calm {
-		g.busyAt = g.r.Now()
+		g.busyAt = g.r.now()
 	}
 }
 
@@ -154,7 +154,7 @@ func (g *goalWatch) reached() bool {
 
 func (g *goalWatch) leaderLasts() bool {
 	r, w := g.r, g.r.watch
-	leader, since := g.leader(), r.Now()-lastingTimeouts*r.scenario.Cluster.ElectionTimeout.Max
+	leader, since := g.leader(), r.now()-lastingTimeouts*r.scenario.Cluster.ElectionTimeout.Max
 	return leader != raftdef.None && since >= g.busyAt && (w.Hidden() || w.LedSince(leader, since))
 }
 
@@ -162,7 +162,7 @@ func (g *goalWatch) leaderLasts() bool {
 func (g *goalWatch) leader() raftdef.NodeID {
 	r := g.r
 	id := r.play.ReachableLeader()
-	recent := max(g.begun, r.Now()-r.scenario.Cluster.ElectionTimeout.Max)
+	recent := max(g.begun, r.now()-r.scenario.Cluster.ElectionTimeout.Max)
 	if id != raftdef.None && g.p.OnWire() && g.p.Wire(id).LedAt <= recent {
 		return raftdef.None
 	}
@@ -172,10 +172,10 @@ func (g *goalWatch) leader() raftdef.NodeID {
 func (g *goalWatch) askForDigest() {
 	r := g.r
 	server, runs := r.play.World.Process(g.Node).(operator.Server)
-	if !runs || r.Now()-g.askedAt < r.scenario.Cluster.ElectionTimeout.Max {
+	if !runs || r.now()-g.askedAt < r.scenario.Cluster.ElectionTimeout.Max {
 		return
 	}
-	g.askedAt = r.Now()
+	g.askedAt = r.now()
 	server.Digest(func(d operator.Digest, err error) {
 		if err == nil { // a stuck or starting server has none, and is asked again
 			g.digest = max(g.digest, d.Index)

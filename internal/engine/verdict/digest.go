@@ -78,11 +78,11 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 			c.replicas = append(c.replicas, &digested{id: n.ID, server: server, required: required})
 		}
 	}
-	start := max(r.Now(), w.HeldUp(p.Nodes)) + r.startup()
+	start := max(r.now(), w.HeldUp(p.Nodes)) + r.startup()
 	limit, lateStart := progress.Rounds*c.round, time.Duration(0)
 	backlog := p.NewCatchUp(p.Nodes, limit)
 	for pause := p.Interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
-		waited := r.Now() - start
+		waited := r.now() - start
 		p.NoteChanges(start)
 		backlog.Look()
 		if waited > limit { // as in the check of progress, a slow repair of a log is no stall
@@ -99,7 +99,7 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 			return "", false
 		}
 		c.ask()
-		if !r.playUntil(r.Now()+pause) || c.reportMismatch() {
+		if !r.playUntil(r.now()+pause) || c.reportMismatch() {
 			return "", false
 		}
 		c.replicas = slices.DeleteFunc(c.replicas, func(d *digested) bool { return any(w.Process(d.id)) != d.server })
@@ -143,15 +143,15 @@ func agree(replicas []*digested) bool {
 // and whose own deadline may exceed the bound of a cluster with short timeouts.
 func (c *digestCheck) ask() {
 	for _, d := range c.replicas {
-		if d.pending && c.r.Now()-d.askedAt < 2*confirmRounds*c.round {
+		if d.pending && c.r.now()-d.askedAt < 2*confirmRounds*c.round {
 			continue
 		}
-		d.pending, d.askedAt = true, c.r.Now()
+		d.pending, d.askedAt = true, c.r.now()
 		d.server.Digest(func(digest operator.Digest, err error) {
 			if d.pending, d.err = false, err; err != nil {
 				return
 			}
-			if d.until = c.r.Now(); len(d.seen) == 0 || d.latest() != digest {
+			if d.until = c.r.now(); len(d.seen) == 0 || d.latest() != digest {
 				d.seen, d.since = append(d.seen, digest), d.until
 			}
 		})

@@ -20,8 +20,6 @@ type relative struct {
 	// start is when the await completed. absolute is nil until then, and if the scenario ends too early for the check.
 	start    time.Duration
 	absolute script.Want
-	// lack says why the round had nothing to examine, or is "".
-	lack string
 }
 
 func (x *expectations) after(want script.After) {
@@ -38,30 +36,13 @@ func (x *expectations) after(want script.After) {
 		x.awaiting = nil
 		checked := func(e *relative) bool { return e.absolute != nil }
 		late := slices.ContainsFunc(rounds, func(e *relative) bool { return x.completed(e) && !checked(e) })
-		tooLate := "the scenario ended too soon after the await " + want.Await + " to check " + want.Key()
-		switch some := slices.ContainsFunc(rounds, checked); {
-		case some && late:
-			x.warnf("in some rounds, %s; raise duration", tooLate)
-		case late:
-			r.lacksEvidence(PropertyOf(want), tooLate)
-		case !some:
+		if late {
+			missInThisRun(&r.plan[x.current],
+				"the scenario ended too soon after the await "+want.Await+" to check "+want.Key(), "raise duration")
+		} else if !slices.ContainsFunc(rounds, checked) {
 			r.lacksEvidence(PropertyOf(want), "the await "+want.Await+" did not complete")
 		}
 	})
-}
-
-// settleRounds leaves an expectation unchecked if none of its rounds had evidence, and warns if only some had.
-func (x *expectations) settleRounds() {
-	for _, round := range x.started {
-		checked := func(e *relative) bool { return e.id == round.id && e.lack == "" }
-		switch {
-		case round.lack == "":
-		case slices.ContainsFunc(x.started, checked):
-			x.warnf("in some rounds, %s was not checked: %s", round.Key(), round.lack)
-		default:
-			missInThisRun(&x.r.plan[round.id], round.lack, "")
-		}
-	}
 }
 
 func (x *expectations) completed(e *relative) bool {
@@ -74,7 +55,7 @@ func (x *expectations) nextInstant() time.Duration {
 	if x.r.external() { // external processes add events at any time
 		step = time.Millisecond
 	}
-	now := x.r.Now()
+	now := x.r.now()
 	if next, ok := x.r.play.World.Next(); ok {
 		return min(max(next, now), now+step)
 	}
@@ -89,7 +70,7 @@ func (x *expectations) startRelative() {
 		return
 	}
 	due := func(e *relative) bool { return slices.Contains(names, e.Await) }
-	now, end := x.r.Now(), x.r.scenario.Duration
+	now, end := x.r.now(), x.r.scenario.Duration
 	for _, e := range x.awaiting {
 		if !due(e) {
 			continue

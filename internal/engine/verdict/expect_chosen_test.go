@@ -78,10 +78,10 @@ func TestChosenNodesOperationsAndMoments(t *testing.T) {
 	require.Equal(t, plain.Fingerprint, timed.Fingerprint)
 }
 
-func TestChosenNodeThatStopsGetsAWarning(t *testing.T) {
+func TestChosenNodeThatStopsGetsAGap(t *testing.T) {
 	const text = "duration: 2s\ntimeline: [{at: 1ms, timeout: n1}, {at: 1s, crash: n2}]\nexpect: {candidacies: 0, on: "
-	require.Contains(t, strings.Join(runUserFile(t, text+"n2}").Warnings, "\n"), "nothing about n2 while it is down")
-	require.Empty(t, runUserFile(t, text+"n3}").Warnings)
+	require.Contains(t, strings.Join(runUserFile(t, text+"n2}").NotExercised, "\n"), "on n2: it was down")
+	require.Empty(t, runUserFile(t, text+"n3}").NotExercised)
 }
 
 func TestHealingKeepsTheClustersDiskSpeed(t *testing.T) {
@@ -122,16 +122,16 @@ func TestOutageAfterAnAwaitCanBeExpected(t *testing.T) {
 	}
 }
 
-func TestRoundWithoutEvidenceKeepsTheOtherRounds(t *testing.T) {
+func TestEveryRoundNeedsEvidence(t *testing.T) {
 	const text = "duration: 5s\nexpect: {after: a, during: 100ms..200ms, elections: '< 9'}\ntimeline:\n" +
 		"- {repeat: 2, every: 2s, timeline: [{at: 1s, await: {name: a}}]}\n"
 	const first, second = "- {during: 1050ms..1500ms, crash: all}\n", "- {during: 3050ms..3500ms, crash: all}\n"
 	for _, empty := range []string{first, second} {
 		r := runUserFile(t, text+empty)
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		require.Regexp(t, "in some rounds, .* was not checked: no node was running", r.Warnings)
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
+		require.Contains(t, r.Detail, "no node was running")
 	}
-	require.Equal(t, scenarios.Inconclusive, runUserFile(t, text+first+second).Verdict)
+	require.Equal(t, scenarios.Pass, runUserFile(t, text).Verdict)
 }
 
 func TestChosenNodesExpectNoOutage(t *testing.T) {

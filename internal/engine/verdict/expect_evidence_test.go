@@ -136,12 +136,15 @@ func TestUnmeasuredWaitForFirstLeaderIsReported(t *testing.T) {
 	const split = file + "timeline: [{during: 0s..3s, partition: [n1, n2, n3]}]\n"
 	for _, measure := range []string{"latency", "downtime", "leaderless", "failover"} {
 		r := runUserFile(t, split+"expect: {"+measure+`: "< 1s"}`)
-		require.Len(t, r.Warnings, 1)
-		require.Contains(t, r.Warnings[0], "add during: 0s..4s")
-		require.Equal(t, measure == "failover", len(r.NotExercised) > 0, "no leader is lost")
+		require.Equal(t, scenarios.Inconclusive, r.Verdict)
+		require.Contains(t, r.Detail, "add start: ready, or give the limit a window with during")
 		r = runUserFile(t, split+"expect: {during: 0s..4s, "+measure+`: "< 1s"}`)
 		require.Equal(t, scenarios.Violation, r.Verdict)
-		require.Empty(t, runUserFile(t, split+"expect: {"+measure+`: "< 5s"}`).Warnings)
-		require.Empty(t, runUserFile(t, file+"expect: {"+measure+`: "< 140ms"}`).Warnings)
+		require.Equal(t, scenarios.Violation, runUserFile(t, split+"start: ready\nexpect: {"+measure+`: "< 1s"}`).Verdict)
+		require.Equal(t, scenarios.Pass, runUserFile(t, split+"expect: {"+measure+`: "< 5s"}`).Verdict)
+		require.Equal(t, scenarios.Pass, runUserFile(t, file+"expect: {"+measure+`: "< 140ms"}`).Verdict)
+		// The fault is over before the first timeout of this setting, so that its cluster never meets it.
+		const early = "cluster: {election_timeout: 3s..3500ms}\ntimeline: [{during: 1s..2s, partition: [n1, n2, n3]}]\n"
+		require.Equal(t, scenarios.Inconclusive, runUserFile(t, file+early+"expect: {"+measure+`: "< 1s"}`).Verdict)
 	}
 }

@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -29,14 +28,14 @@ func (x *expectations) leaderElected(by script.Deadline) {
 	if r.over() {
 		return
 	}
-	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
+	if ever && until == r.now() && !cutOff { // a fault that starts at the deadline does not precede it
 		if by.End && r.play.ReachableLeader() == raftdef.None {
 			r.progress.Exempt(exemptRecentLeader)
 		}
 		x.met()
 		return
 	}
-	if by.End && ever && !cutOff && r.Now()-until <= lately {
+	if by.End && ever && !cutOff && r.now()-until <= lately {
 		r.progress.Exempt(exemptRecentLeader)
 		x.met()
 		return
@@ -54,7 +53,7 @@ func (x *expectations) leaderElected(by script.Deadline) {
 // leaderCutOff reports whether no leader has been reachable, although the nodes may still be in its term: they stay
 // there until a timeout, and for good with PreVote, or while they hear a leader that does not hear them.
 func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bool {
-	play, now := x.r.play, x.r.Now()
+	play, now := x.r.play, x.r.now()
 	switch {
 	case !by.End:
 		return play.ReachableLeader() == raftdef.None && play.LeadershipBefore(now).Leader == raftdef.None
@@ -74,7 +73,7 @@ func (x *expectations) staysCutOff() bool {
 // leaderServes judges by the clients alone whether there is a leader. A client may have asked a node that is down and waited for it first.
 func (x *expectations) leaderServes(lately time.Duration) {
 	r := x.r
-	recently := r.Now() - lately - 2*r.scenario.Clients.Timeout
+	recently := r.now() - lately - 2*r.scenario.Clients.Timeout
 	switch since, waiting := r.watch.Unserved(); {
 	case waiting && since < recently && !r.watch.AllAskedSince(recently):
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and clients did not try every node")
@@ -82,7 +81,7 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raftdef.None:
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
-	case waiting && since < r.Now()-min(r.scenario.Clients.Timeout, r.scenario.Cluster.ElectionTimeout.Min):
+	case waiting && since < r.now()-min(r.scenario.Clients.Timeout, r.scenario.Cluster.ElectionTimeout.Min):
 		// However patient the clients are, an answer older than an election timeout does not show a current leader.
 		r.progress.Exempt(exemptRecentLeader)
 		x.met()
@@ -125,7 +124,7 @@ func (x *expectations) noLeader(want script.NoLeader) {
 		if led && want.On == nil {
 			kind = failure.UnwantedLeader
 		}
-		now, from, to := x.r.Now(), want.From, want.To
+		now, from, to := x.r.now(), want.From, want.To
 		if want.To == 0 {
 			from, to = now, now
 		}
@@ -141,22 +140,11 @@ func (x *expectations) noLeader(want script.NoLeader) {
 			x.met()
 		}
 	}
-	warn := func() {
-		if x.claimant() != raftdef.None && !w.Led() {
-			x.warnf("leader: none holds, but at %v a node without a quorum still believes that it leads; "+
-				"leader: stepped-down forbids that too", cmp.Or(script.Deadline{At: want.To}, want.By))
-		}
-	}
-	switch {
-	case want.SteppedDown:
+	if want.SteppedDown || want.To == 0 {
 		x.byOrDuring(want.By, want.From, want.To, check)
-	case want.To == 0:
-		x.by(want.By, check)
-		x.by(want.By, warn)
-	default:
+	} else {
 		x.at(want.From, check)
 		x.onLeader = append(x.onLeader, x.bind(check))
-		x.at(max(want.From, want.To-1), warn) // before the end of a fault with the same window
 	}
 	x.requireActivity(script.LeaderPresent, want.From, max(want.To, want.By.At))
 	if want.On != nil {

@@ -29,16 +29,28 @@ func (r *Run) citeExpectation(f *observe.Finding) {
 	plain := kind.Message(f.Fields)
 	r.locate(&f.Fields, e)
 	if f.Fields.File != "" {
-		want := script.Unwrap(e.Want)
+		want := script.Unwrap(r.asWritten(e))
 		f.Fields.Expected = rowOf(want).expected(want, &f.Fields)
 		if round := r.expect.round; round != nil {
 			f.Fields.Expected += fmt.Sprintf(" after the await %s (t=%s)", round.Await, seconds(round.start))
+		} else if r.readyAt != 0 {
+			f.Fields.Expected += fmt.Sprintf(" after the start (t=%s)", seconds(r.readyAt))
 		}
 		if rowOf(want).holdsThroughout(want) {
 			f.Fields.UnmetAt = f.At
 		}
 		f.Detail = strings.Replace(f.Detail, plain, kind.Message(f.Fields), 1)
 	}
+}
+
+// asWritten returns an item of the run's scenario, without the delay of `start: ready`.
+func (r *Run) asWritten(e *script.Expectation) script.Want {
+	for i := range r.scenario.Expect {
+		if r.readyAt != 0 && e == &r.scenario.Expect[i] {
+			return r.written.Expect[i].Want
+		}
+	}
+	return e.Want
 }
 
 // brokenExpectation returns the item whose check has made a finding, or nil.

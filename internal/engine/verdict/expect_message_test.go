@@ -28,7 +28,7 @@ func TestFailedExpectationStartsWithItsLine(t *testing.T) {
 		"{by: 950ms, lag: 0}":               "a lag <= 0 at 950ms, but n2 has not applied",
 		`{during: 2s..3s, commits: ">= 5"}`: "commits >= 5 from 2s to 3s, but there were 0",
 		`{commits: ">= 1", elections: 0}`:   "elections == 0, but there was 1",
-		`{by: 2s, failover: "< 500ms"}`:     "failover < 500ms from 0s to 2s, but there was no leader for 1s",
+		`{by: 2s, failover: "< 500ms"}`:     "failover < 500ms from 0s to 2s, but there was no leader for >1s",
 		`{downtime: "< 1s"}`:                "downtime < 1s, but the run ended without a leader",
 		`{latency: {p50: "< 1ms"}}`:         "p50 latency < 1ms, but ",
 		`{first_leader: ">= 1s"}`:           "first_leader >= 1s, but first_leader was",

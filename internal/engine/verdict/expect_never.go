@@ -29,7 +29,7 @@ func (x *expectations) forbid(state script.State) {
 		}
 	})
 	observe.OnState(r.watch, check)
-	x.at(r.Now(), check) // a workload's set-up precedes the expectations
+	x.at(r.now(), check) // a workload's set-up precedes the expectations
 	x.at(r.scenario.Duration, func() {
 		// Not seeing a state shows its absence only if the subject would have revealed it.
 		if gap := r.watch.Capabilities().State(state.Name); open && gap.Open() {

@@ -26,7 +26,7 @@ func (x *expectations) chosen(property string, on *script.Selector) ([]raftdef.N
 }
 
 // requireChosen leaves a property unchecked unless each node under `on` runs at some time in a period. A node that is
-// down or paused meets every upper bound, so one that stops within the period gets a warning.
+// down or paused meets every upper bound, so one that stops within the period gets a gap.
 func (x *expectations) requireChosen(property string, on *script.Selector, p script.Period) {
 	r := x.r
 	ran, stopped := make([]bool, len(r.watch.Nodes())+1), make([]bool, len(r.watch.Nodes())+1)
@@ -42,7 +42,7 @@ func (x *expectations) requireChosen(property string, on *script.Selector, p scr
 			if !ran[id] {
 				r.lacksEvidence(property, id.String()+" was not running"+describeTime(p.By, p.From, p.To))
 			} else if stopped[id] {
-				x.warnf("on: %v shows nothing about %v while it is down or paused", on, id)
+				x.leaveOut(property, id, "it was down or paused for some of the time")
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/measure"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -127,7 +128,7 @@ func describeTiming(w script.Timing, f *failure.Fields) string {
 	}
 	text += describeWindow(w.From, w.To)
 	for _, l := range w.Limits {
-		if strings.TrimSpace(l.Percentile()+" "+w.Op) == percentile && isMaximum(l, f.Limit) {
+		if strings.TrimSpace(l.Percentile()+" "+w.Op) == percentile && measure.IsMaximum(f.Limit, uint32(l.Quantile)) {
 			text += fmt.Sprintf(" (of only %s, %s is the maximum)", phrase.Count(f.Limit, "request"), l.Percentile())
 		}
 	}

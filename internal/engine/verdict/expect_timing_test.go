@@ -37,8 +37,8 @@ func TestTimingExpectations(t *testing.T) {
 	)
 	for _, c := range []struct{ entry, holds, fails, property, detail string }{
 		{twice, `failover: "< 1.5s"`, `leaderless: "< 2s"`, script.TimingHolds, "in total"},
-		{outage, `during: 0.9s..2s, failover: "<= 1s"`, `during: 1s..2s, failover: "< 1s"`,
-			script.TimingHolds, "no leader for 1s from t=1.000s"},
+		{outage, `during: 0.9s..2s, failover: "< 1.9s"`, `during: 1s..2s, failover: "< 1s"`,
+			script.TimingHolds, "no leader for >1s from t=1.000s"},
 		{outage, `downtime: "< 1.6s"`, `downtime: "< 1s"`, script.TimingHolds, "no write of the workload was ack"},
 		{outage, `during: 3s..4s, latency: "<= 20ms"`, `during: 3s..4s, latency: "< 20ms"`,
 			script.TimingHolds, "longest wait: 20ms"},
@@ -204,7 +204,7 @@ expect: {latency: {put: {p90: "< 200ms"}}}`)
 	}
 }
 
-func TestFastOperationBehindSlowOnesNamesTheRate(t *testing.T) {
+func TestFastOperationBehindSlowOnesHasItsOwnPercentile(t *testing.T) {
 	run := func(rate string) scenarios.Result {
 		return scenariotest.Play(t, `
 duration: 9s
@@ -213,6 +213,6 @@ network: {latency: 1ms}
 clients: {count: 1, rate: `+rate+`, mix: {get: 50%, put: 50%}}
 expect: {during: 2s..9s, latency: {get: {p90: "< 10ms"}}}`, scenarios.Options{})
 	}
-	require.Contains(t, run("100/s").Detail, "clients.rate")
+	require.Equal(t, scenarios.Pass, run("100/s").Verdict)
 	require.Equal(t, scenarios.Pass, run("5/s").Verdict)
 }

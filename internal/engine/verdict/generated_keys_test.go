@@ -28,6 +28,7 @@ var neverGenerated = map[string]string{
 	"expect.violates":  "a correct subject violates nothing",
 	"expect.sometimes": "it is about all seeds of a file, and a generated scenario has one",
 	"expect.seeds":     "it is about all seeds of a file, and a generated scenario has one",
+	"start":            "it would spare the start-up, which generated faults are meant to hit",
 	"cluster.disk":     "posix goes beyond Linux, so only the user may ask for it",
 	"timeline.move":    "the steps that must follow depend on the server, so a rule injects it instead of a timeline",
 }

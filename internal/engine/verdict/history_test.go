@@ -79,11 +79,12 @@ func TestOutcomesAndNotes(t *testing.T) {
 		"unreadable, asked":      {onlyWrites + "timeline: [{at: 1s, wipe: all}]\n" + asked, unsure, "no read was checked"},
 		"never answered":         {busy + lost + `expect: {latency: "< 2s"}`, fail, "never-served"},
 		"never answered, healed": {busy + lost + `expect: {abandoned: 0, liveness: core}`, fail, "never-served"},
-		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, "no quorum"},
+		"median unaffected":      {busy + lost + `expect: {during: 0s..4s, latency_p50: "< 2s"}`, pass, "no quorum"},
+		"median without an end":  {busy + lost + `expect: {latency_p50: "< 2s"}`, fail, "never-served"},
 		"fault after the window": {busy + lost + `expect: {during: 1s..3s, downtime: "< 1s"}`, pass, "no quorum"},
-		"clipped":                {outage + `expect: {during: 1s..2s, failover: "< 500ms"}`, pass, "was clipped at 2s"},
+		"outlasts the window":    {outage + `expect: {during: 1s..2s, failover: "< 500ms"}`, fail, "failover"},
 		"limit fills the window": {outage + `expect: {during: 1s..2s, failover: "< 1s"}`, fail, "failover"},
-		"lone leader":            {idle + alone + "expect: {during: 2s..4s, leader: none}", pass, "still believes"},
+		"lone leader":            {idle + alone + "expect: {during: 2s..4s, leader: none}", pass, ""},
 		"not stepped down":       {idle + alone + "expect: {during: 2s..4s, leader: stepped-down}", fail, "not-stepped"},
 		"stepped down": {
 			idle + alone + "cluster: {check_quorum: true}\nexpect: {during: 2s..4s, leader: stepped-down}", pass, "",
@@ -92,7 +93,7 @@ func TestOutcomesAndNotes(t *testing.T) {
 			idle + alone + "cluster: {check_quorum: true}\nexpect: {by: 2s, leader: stepped-down}", pass, "",
 		},
 		"not stepped down in time": {idle + alone + "expect: {by: 2s, leader: stepped-down}", fail, "not-stepped"},
-		"lone leader at a moment":  {idle + alone + "expect: {by: 2s, leader: none}", pass, "still believes"},
+		"lone leader at a moment":  {idle + alone + "expect: {by: 2s, leader: none}", pass, ""},
 		"leader at a moment":       {idle + "expect: {by: 2s, leader: none}", fail, "unexpected-leader"},
 		"reads while one node grows to two": {
 			busy + "cluster: {nodes: 1, reads: index}\ntimeline: [{at: 1s, join: {nodes: n2, catch_up: false}}]",
@@ -129,11 +130,11 @@ func TestOutcomesAndNotes(t *testing.T) {
 				"expect: {leader: elected, within: {terms: 1}, of: pause}", fail, "terms",
 		},
 		"paused replica": {
-			busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "is paused",
+			busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "n3: it was paused",
 		},
 		"replica does not boot": {
 			busy + "timeline: [{at: 2s, disk: {rot: log}, on: n3}, {during: 2500ms..3s, crash: n3}]\n" +
-				"expect: {replicas: identical}", pass, "replicas leaves out n3",
+				"expect: {replicas: identical}", pass, "replicas on n3: it has halted",
 		},
 		"stable leader": {
 			idle + "timeline: [{at: 1s, crash: follower}]\n" + `expect: {failover: "< 1s"}`, pass, "despite the faults",

@@ -250,7 +250,7 @@ func (r *recording) timing(w *script.Timing, worst bool) bool {
 			continue
 		}
 		end := min(o.end, r.nextFault(window.end, w.Measure == script.Downtime))
-		if script.IsLowerBound(limit.Op) || end < forever && limit.Value < window.end-window.start {
+		if script.IsLowerBound(limit.Op) {
 			end = min(end, window.end)
 		}
 		length := max(end-max(o.start, window.start), 0)
@@ -298,10 +298,11 @@ func (r *recording) leaderless(worst bool) (outages []span) {
 	return append(outages, span{lost, max(r.last().at, r.scenario.Duration)})
 }
 
-// waitEnd returns the end of a wait that is unfinished when the clients stop.
+// waitEnd returns the end of a wait that is unfinished when the clients stop. A run with a limit follows it further
+// than the recording does.
 func (r *recording) waitEnd(worst bool) time.Duration {
 	f := r.last()
-	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && !f.delivers[0][f.leader()] {
+	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst {
 		return forever
 	}
 	return r.scenario.Duration
@@ -340,9 +341,7 @@ func (r *recording) downtimes(worst bool) (outages []span) {
 
 // outcome returns the end of an operation, and whether it was given up or can never be answered.
 func (r *recording) outcome(i int, worst bool) (end time.Duration, failed bool) {
-	const tries = 5
 	o, later := r.ops[i], r.ops[i+1:]
-	earliest := o.Call + tries*r.scenario.Clients.Timeout
 	next := slices.IndexFunc(later, func(other checker.Operation) bool { return other.Client == o.Client })
 	switch {
 	case !o.Unknown:
@@ -352,7 +351,7 @@ func (r *recording) outcome(i int, worst bool) (end time.Duration, failed bool) 
 	case r.stranded(o.Client, worst):
 		return forever, true
 	}
-	return max(r.waitEnd(worst), r.last().at+1), r.waitEnd(worst) == forever || worst && earliest <= r.scenario.Duration
+	return max(r.waitEnd(worst), r.last().at+1), r.waitEnd(worst) == forever
 }
 
 func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
@@ -380,12 +379,12 @@ func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
 	percentile := func(all []time.Duration) time.Duration {
 		return slices.Sorted(slices.Values(all))[(len(all)*int(limit.Quantile)-1)/1_000_000]
 	}
-	due := slices.Concat(latencies, r.unsent(w, window))
+	due := slices.Concat(latencies, r.unsent(w, window, worst))
 	return compare(max(percentile(latencies), percentile(due)), limit.Op, limit.Value)
 }
 
 // unsent returns the waits of the requests that fell due between a client's call and its next answer.
-func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration) {
+func (r *recording) unsent(w *script.Timing, window span, worst bool) (waits []time.Duration) {
 	clients := &r.scenario.Clients
 	interval := clients.Every
 	waitingSince := map[uint64]time.Duration{}
@@ -396,7 +395,7 @@ func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration
 		}
 		end := o.Return
 		if o.Unknown {
-			end = r.scenario.Duration
+			end = r.waitEnd(worst)
 		}
 		hasNext := slices.ContainsFunc(r.ops[i+1:], func(next checker.Operation) bool { return next.Client == o.Client })
 		if o.Unknown && hasNext {
@@ -407,7 +406,7 @@ func (r *recording) unsent(w *script.Timing, window span) (waits []time.Duration
 		if int(o.Client) > clients.Count || w.Limits[0].Percentile() == "max" {
 			continue
 		}
-		for due := max(start, window.start) + interval; due < min(end, window.end); due += interval {
+		for due := max(start, window.start) + interval; due < min(end, window.end, 100*r.scenario.Duration); due += interval {
 			waits = append(waits, end-due)
 		}
 	}

@@ -21,7 +21,7 @@ type phase uint8
 const (
 	// starting is time 0, when [Options].Start and Script run.
 	starting phase = iota
-	// playing runs the timeline and the clients for the scenario's duration.
+	// playing runs the timeline and the clients for the scenario's duration, and follows an outage at its end.
 	playing
 	// settling runs the cluster without the clients until it is quiet. The subject's own workload then makes its final
 	// requests, and is checked.
@@ -75,15 +75,14 @@ func (r *Run) toEnd() {
 func (r *Run) runTimeline() bool {
 	r.phase = playing
 	r.interruptFormation()
-	finished := r.playScenario()
-	r.endAvailability(!finished && r.Now() < r.scenario.Duration)
+	finished := r.playScenario() && r.finishDuration()
+	r.endAvailability(!finished && r.now() < r.scenario.Duration)
 	return finished
 }
 
 // settle ends the timeline and the clients, and waits for a quiet cluster. With `liveness`, it heals a quorum first.
 func (r *Run) settle() bool {
 	r.phase = settling
-	r.endCounts()
 	r.play.Close()
 	r.expect.noteEnding()
 	r.unformedAtEnd = !r.play.Ready()
@@ -143,7 +142,7 @@ func (r *Run) readBack() bool {
 	earlier := r.ledger.Continued()
 	finished := r.finishHistory() && r.finishProgress()
 	if t := r.totals; t != nil && (r.over() || r.ledger.Continued() > earlier) {
-		t.Virtual, t.Events, t.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
+		t.Virtual, t.Events, t.Fingerprint = r.now(), uint64(r.Event()), r.play.World.Fingerprint()
 		t.Assertions = r.play.AssertionSummary()
 	}
 	return finished
@@ -195,7 +194,7 @@ func (r *Run) pollCanceled() bool {
 // finishStops runs until no server is shutting down. It returns false if the run is over.
 func (r *Run) finishStops() bool {
 	for r.play.Stopping() {
-		if !r.playUntil(r.Now() + r.progress.Interval()) {
+		if !r.playUntil(r.now() + r.progress.Interval()) {
 			return false
 		}
 	}

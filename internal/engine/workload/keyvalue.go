@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -109,8 +110,14 @@ func (w *KeyValue) newClient() *client {
 // newLoadClient is like [KeyValue.newClient], for a client whose requests are measured.
 func (w *KeyValue) newLoadClient() *client {
 	c := w.newClient()
-	if c != nil && w.Place != nil {
-		w.Place(c.host)
+	if c == nil || w.Place == nil {
+		return c
+	}
+	joinsLater := func(id raftdef.NodeID) bool { return int(id) > w.Scenario.Cluster.Nodes }
+	home := slices.DeleteFunc(slices.Clone(w.Place(c.host)), joinsLater)
+	if len(home) > 0 && len(home) < w.Scenario.Cluster.Nodes {
+		c.home = home
+		c.target = home[int(c.target)%len(home)]
 	}
 	return c
 }

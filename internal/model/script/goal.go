@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -17,7 +18,23 @@ type Goal struct {
 	Bound uint64
 	Unit  Unit
 	// Seeds is the share of the seeds that must meet the goal, or 0 if every run must.
-	Seeds PPM
+	Seeds Share
+	// Quantile is that of a limit on [Latency].
+	Quantile PPM
+}
+
+// Share is the value of an expectation's key `seeds`: parts per million below 100%, or [Pooled].
+type Share PPM
+
+// Pooled applies a limit on latency to the requests of all seeds together.
+const Pooled = Share(everyRequest)
+
+// String formats the share as files do.
+func (s Share) String() string {
+	if s == Pooled {
+		return "pooled"
+	}
+	return PPM(s).String()
 }
 
 // Unit is the unit of a goal's figure.
@@ -32,8 +49,11 @@ const (
 
 // String describes the goal with its share, as in "failover < 2s in 99% of the seeds".
 func (g Goal) String() string {
-	if g.Seeds == 0 {
+	switch g.Seeds {
+	case 0:
 		return g.Name + " " + g.Limit
+	case Pooled:
+		return g.Name + " " + g.Limit + " over all seeds"
 	}
 	return fmt.Sprintf("%s %s in %v of the seeds", g.Name, g.Limit, g.Seeds)
 }
@@ -103,6 +123,7 @@ func goalsOf(want Want) (goals []Goal) {
 			g := Goal{Name: name, Limit: l.String(), Op: l.Op, Bound: uint64(l.Value), Unit: Nanoseconds}
 			if want.Measure == Latency {
 				g.Name = strings.TrimSpace(l.Percentile()+" "+want.Op) + " " + name
+				g.Quantile = l.Quantile
 			}
 			goals = append(goals, g)
 		}
@@ -111,9 +132,12 @@ func goalsOf(want Want) (goals []Goal) {
 }
 
 // seedShare reads the key `seeds` of an expectation. It returns 0 for 100%, which is the same as no share.
-func (r *reader) seedShare(n *node) PPM {
+func (r *reader) seedShare(n *node) Share {
+	if n.text == Pooled.String() {
+		return Pooled
+	}
 	if n.kind == scalar && !strings.HasSuffix(n.text, "%") {
-		r.on(n, "want the share of the seeds that must meet the expectation, like 99%%; "+
+		r.on(n, "want the share of the seeds that must meet the expectation, like 99%%, or pooled; "+
 			"the seeds to run are a key of the file")
 		return 0
 	}
@@ -121,5 +145,11 @@ func (r *reader) seedShare(n *node) PPM {
 	if ok && share == 0 {
 		r.on(n, "0%% of the seeds expects nothing; raise the share, or remove the expectation")
 	}
-	return share % everyRequest
+	return Share(share % everyRequest)
+}
+
+// canPool reports whether an expectation has only upper limits on latency.
+func canPool(want Want) bool {
+	t, _ := Unwrap(want).(Timing)
+	return t.Measure == Latency && !slices.ContainsFunc(t.Limits, func(l TimeLimit) bool { return IsLowerBound(l.Op) })
 }

@@ -10,11 +10,15 @@ const (
 	inScenario = "a scenario"
 	inEntry    = "a timeline entry"
 	inNetwork  = "network"
+	inLink     = "a link"
+	inLatency  = "latency"
 	// inClients is the value of `clients`, if that is no mapping.
 	inClients = "the value of clients"
 	inNode    = "a node"
 	inRange   = "a range of times"
 )
+
+const halfRoundTrip = "latency, which is one way: half of the round trip"
 
 // hints lists habitual spellings, and the text that raftsim wants instead. An unknown key is matched together
 // with its value. The first matching row applies, so a row with an example follows those that reuse the user's value.
@@ -33,6 +37,9 @@ var hints = []struct {
 	{inEntry, regexp.MustCompile(`^add:`), "join: n4"},
 	{inNetwork, regexp.MustCompile(`^drop: ([0-9.]+%?)$`), "loss: $1"},
 	{inNetwork, regexp.MustCompile(`^drop:`), "loss: 10%"},
+	{inNetwork, regexp.MustCompile(`^rtt:`), halfRoundTrip},
+	{inLink, regexp.MustCompile(`^rtt:`), halfRoundTrip},
+	{inLatency, regexp.MustCompile(`^p999:`), "p99.9"},
 	{inScenario, regexp.MustCompile(`^nodes: ([0-9]+)$`), "cluster: {nodes: $1}"},
 	{inScenario, regexp.MustCompile(`^nodes:`), "cluster: {nodes: 3}, whose nodes are called n1 to n3"},
 	{inScenario, regexp.MustCompile(`^events:`), "timeline: in its place"},

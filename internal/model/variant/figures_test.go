@@ -171,17 +171,14 @@ func TestShrinkIgnoresAMeasurementBesideTheFailedCount(t *testing.T) {
 	require.Contains(t, minimal.Result.Line(), "expected elections")
 }
 
-func TestMissingPreVoteExcusesNoFinalState(t *testing.T) {
+func TestMissingPreVoteExcusesNoMissOfAUsersFile(t *testing.T) {
 	for _, feature := range []string{subject.PreVote, subject.CheckQuorum} {
 		o := scenarios.Options{Subject: &subject.Subject{Name: "other", Lacks: []string{feature}}}
-		for expect, want := range map[string]scenarios.Verdict{
-			"{elections: 0}":                scenarios.Inconclusive,
-			"{by: 1500ms, leader: elected}": scenarios.Inconclusive,
-			"{by: end, leader: elected}":    scenarios.Violation,
-			"{by: end, members: [n1, n2]}":  scenarios.Violation,
+		for _, expect := range []string{
+			"{elections: 0}", "{by: 1500ms, leader: elected}", "{by: end, leader: elected}", "{by: end, members: [n1, n2]}",
 		} {
 			f := parse(t, "cluster: {"+feature+": true}, timeline: [{at: 1s, crash: [n1, n2]}], expect: "+expect)
-			require.Equal(t, want, f.Run(1, o).Verdict, "%s without %s", expect, feature)
+			require.Equal(t, scenarios.Violation, f.Run(1, o).Verdict, "%s without %s", expect, feature)
 		}
 	}
 }

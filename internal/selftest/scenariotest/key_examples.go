@@ -37,6 +37,7 @@ func keyExamples() map[string]string {
 	examples := map[string]string{
 		"name": descriptive, "about": descriptive, "seeds": descriptive, "origin": descriptive, "needs": descriptive,
 		"duration":     "duration: <<5s|4s>>",
+		"start":        "<<|start: ready>>",
 		"mutant":       "<<|mutant: quorum-third>>",
 		"shape":        "<<|shape: {traits: replies-late}>>",
 		"shape.node":   "shape: {traits: replies-late, node: <<n1|n2>>}",

@@ -1,0 +1,127 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
+	"raftsim/raft/raftdef"
+)
+
+// This file follows the outages and requests that are open at the end of the duration. A wait that is cut short proves
+// no upper limit, and leaving its run out would favor the slowest settings.
+
+func isTiming(e script.Expectation) bool {
+	_, is := script.Unwrap(e.Want).(script.Timing)
+	return is
+}
+
+// finishDuration ends the timeline, and keeps the clients running while an upper limit depends on an open wait. No
+// entry starts in that time, and those in effect stay until their own end. It returns false if the run is over.
+func (r *Run) finishDuration() bool {
+	r.endCounts()
+	r.play.EndDuration()
+	end, bounds := r.now(), r.expect.bounds
+	for _, b := range bounds {
+		b.heldSoFar = !b.exceeded()
+	}
+	if slices.ContainsFunc(bounds, (*bound).awaitsRequests) && !r.runUntilNoticed() {
+		return false
+	}
+	r.play.Meter().Close(r.now())
+	waits := func(b *bound) bool { return !b.decided && b.isOpen() && r.now() < end+b.overtime() }
+	waiting := func() bool { return slices.ContainsFunc(bounds, waits) }
+	if waiting() && (r.play.QuorumConnected() || r.faultIsEnding()) {
+		r.watch.Note("the duration has ended; the run continues until the clients are served")
+		// The run ends just after the last wait, which would otherwise look as if the end had cut it short.
+		if !r.runWhile(waiting) || !r.playUntil(r.now()+time.Microsecond) {
+			return false
+		}
+	}
+	if r.now() > end {
+		r.scenario.Duration = r.now()
+	}
+	// The settling follows an election as a longer run would, unless it ends a fault early. The clients do not retry.
+	for _, b := range bounds {
+		for i := range b.limits() {
+			b.cutOff[i] = b.unfinished(i) && (b.byClients() || r.faultIsEnding())
+		}
+	}
+	return true
+}
+
+// awaitsRequests reports whether a request that starts after the duration can still exceed a limit.
+func (b *bound) awaitsRequests() bool {
+	return b.byClients() && b.tracked.To == 0 && b.x.r.scenario.Clients.Every > 0 && b.overtime() > 0
+}
+
+// runUntilNoticed gives the clients time for a request after the last fault. They may all have been idle since.
+func (r *Run) runUntilNoticed() bool {
+	var last time.Duration
+	for _, f := range r.play.World.Faults().All() {
+		if f.Origin == fault.Timeline || f.Origin == fault.Code {
+			last = max(last, f.Start.At)
+		}
+	}
+	if led, _ := r.play.Meter().Led(); !led && r.showsLeaders() {
+		last = r.now()
+	}
+	clients := &r.scenario.Clients
+	// An answer may be in flight, and the next request follows within one and a half intervals.
+	noticed := last + clients.Timeout + 2*clients.Every
+	return last == 0 || noticed <= r.now() || r.playUntil(noticed)
+}
+
+// faultIsEnding reports whether some fault ends now or later by itself.
+func (r *Run) faultIsEnding() bool {
+	return slices.ContainsFunc(r.play.World.Faults().All(), func(f *fault.Fault) bool {
+		return f.Bounded && (f.Open() || f.End.At == r.now())
+	})
+}
+
+// overtime returns how long the run may continue for a bound: twice its longest upper limit. A percentile and a count
+// of abandoned requests depend on the whole wait. None gets more time than a working cluster and its clients need.
+func (b *bound) overtime() (longest time.Duration) {
+	r := b.x.r
+	patience := r.patience() + workload.MostTries*r.scenario.Clients.Timeout
+	for i := range b.limits() {
+		switch _, lower := b.limit(i); {
+		case lower:
+		case b.Measure == script.Abandoned:
+			return patience
+		case !b.Limits[i].IsPercentile():
+			longest = max(longest, 2*b.Limits[i].Value)
+		case !b.servesOnlySome():
+			return patience
+		}
+	}
+	return min(longest, patience)
+}
+
+// servesOnlySome reports whether some clients are served while others cannot reach the leader. To follow only the wait
+// of the latter would distort a percentile.
+func (b *bound) servesOnlySome() bool {
+	leader := b.x.r.play.ReachableLeader()
+	return leader != raftdef.None && !b.read().StillDown && len(b.x.r.strandedClients(leader)) > 0
+}
+
+// isOpen reports whether a wait of the window is in progress.
+func (b *bound) isOpen() bool {
+	if !b.ofRequests() {
+		return b.unfinished(0)
+	}
+	w := b.read()
+	return w.Pending > 0 || (w.StillBlocked && slices.ContainsFunc(b.Limits, script.TimeLimit.IsPercentile))
+}
+
+// exceeded reports whether the measurement so far is above some limit.
+func (b *bound) exceeded() bool {
+	for i := range b.limits() {
+		if kind, _ := b.above(i, b.read()); kind != nil {
+			return true
+		}
+	}
+	return false
+}
