@@ -106,7 +106,7 @@ func (g *Goal) Pooled() (figure Reading, requests uint64) {
 		value = min(value, g.Bound)
 	}
 	// Requests that were given up can miss a limit that none of the waits exceeds.
-	lowerBound := g.Undecided > 0 || (missed && value < g.Bound)
+	lowerBound := g.Undecided > 0 || g.pool.IsCutShort(quantile) || (missed && value < g.Bound)
 	return Reading{Value: value, Missed: missed, LowerBound: lowerBound}, g.pool.Due(quantile)
 }
 

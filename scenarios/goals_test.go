@@ -95,7 +95,7 @@ expect: {during: 900ms..1400ms, failover: "< 100ms", seeds: 50%}`)
 
 func TestGoalOutcome(t *testing.T) {
 	for _, c := range []struct {
-		share            script.PPM
+		share            script.Share
 		examined, missed uint64
 		want             scenarios.GoalOutcome
 	}{

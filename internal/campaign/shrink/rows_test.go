@@ -165,7 +165,7 @@ func (t rowTest) timedCheck(c script.Check, item, when string) {
 			text = "expect: {leader: stepped-down, " + when
 		}
 		on, want := "n3", "on: [n2]"
-		if strings.HasPrefix(c.Key, "latency") || c.Key == "abandoned" {
+		if strings.HasPrefix(c.Key, "latency") || c.Key == "abandoned" || c.Key == "downtime" {
 			on, want = "c1", "on: c1"
 		}
 		renumbered := shrink.WithoutNode(t.parse(text+", on: "+on+"}").Scenario, 1)

@@ -9,7 +9,11 @@ import (
 //
 // An omitted request waits less than the one that has blocked it. If every request is slower than the clients' pace,
 // the omitted ones would lower a percentile, so Latency and Exceeds take the worse of the counts with and without them.
-type Sample struct{ Sent, Omitted Requests }
+type Sample struct {
+	Sent, Omitted Requests
+	// Unanswered of the sent requests were given up, or are in flight.
+	Unanswered uint64
+}
 
 // Requests counts All requests of one kind, of which Over were slower than the limit or abandoned.
 type Requests struct {
@@ -40,12 +44,14 @@ func (w *Window) sample() Sample {
 	return Sample{
 		Sent:    w.sent(),
 		Omitted: Requests{All: w.selected(w.Omitted), Latencies: omitted, Longest: w.longestOmitted},
+
+		Unanswered: w.Abandoned + w.Pending,
 	}
 }
 
 // With returns the pool of two samples, and changes neither.
 func (s *Sample) With(other *Sample) Sample {
-	return Sample{s.Sent.with(other.Sent), s.Omitted.with(other.Omitted)}
+	return Sample{s.Sent.with(other.Sent), s.Omitted.with(other.Omitted), s.Unanswered + other.Unanswered}
 }
 
 func (q Requests) with(other Requests) Requests {
@@ -68,6 +74,11 @@ func (s *Sample) Due(quantile uint32) uint64 {
 		return s.Sent.All
 	}
 	return s.Sent.All + s.Omitted.All
+}
+
+// IsCutShort reports whether a quantile reaches the unanswered requests, so that its figure is a lower bound.
+func (s *Sample) IsCutShort(quantile uint32) bool {
+	return s.Unanswered > s.Due(quantile)-Rank(s.Due(quantile), quantile)
 }
 
 // IsMaximum reports whether a percentile of some number of requests is their maximum, without being meant to.

@@ -7,17 +7,16 @@ import (
 
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
-	"raftsim/raft/raftdef"
 )
 
 // This file handles the expectations whose times count from an await. When the await completes, they become ordinary
-// ones. They add no event to the simulation, so the run is the same without them.
+// ones. They add no event to the simulation, so up to the duration the run is the same without them.
 
 // relative is one round of such an expectation.
 type relative struct {
 	script.After
 	id obligation.ID
-	// start is when the await completed. absolute is nil until then, and if the scenario ends too early for the check.
+	// start is when the await completed. absolute is nil until then.
 	start    time.Duration
 	absolute script.Want
 }
@@ -34,19 +33,10 @@ func (x *expectations) after(want script.After) {
 	x.awaiting = append(x.awaiting, rounds...)
 	x.at(r.scenario.Duration, func() {
 		x.awaiting = nil
-		checked := func(e *relative) bool { return e.absolute != nil }
-		late := slices.ContainsFunc(rounds, func(e *relative) bool { return x.completed(e) && !checked(e) })
-		if late {
-			missInThisRun(&r.plan[x.current],
-				"the scenario ended too soon after the await "+want.Await+" to check "+want.Key(), "raise duration")
-		} else if !slices.ContainsFunc(rounds, checked) {
+		if !slices.ContainsFunc(rounds, func(e *relative) bool { return e.absolute != nil }) {
 			r.lacksEvidence(PropertyOf(want), "the await "+want.Await+" did not complete")
 		}
 	})
-}
-
-func (x *expectations) completed(e *relative) bool {
-	return x.r.play.AwaitedNode(e.Await) != raftdef.None
 }
 
 // nextInstant returns the time up to which the run may advance before [expectations.startRelative] is due.
@@ -75,12 +65,11 @@ func (x *expectations) startRelative() {
 		if !due(e) {
 			continue
 		}
-		if want, last := e.From(now, end); last <= end {
-			e.start, e.absolute = now, want
-			x.started = append(x.started, e)
-			x.current, x.round = e.id, e
-			x.add(want)
-		}
+		want, last := e.From(now, end)
+		e.start, e.absolute = now, want
+		x.started, x.lastRelative = append(x.started, e), max(x.lastRelative, last)
+		x.current, x.round = e.id, e
+		x.add(want)
 	}
 	x.current, x.round = noObligation, nil
 	x.awaiting = slices.DeleteFunc(x.awaiting, due)

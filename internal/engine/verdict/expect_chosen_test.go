@@ -60,7 +60,7 @@ func TestChosenNodesOperationsAndMoments(t *testing.T) {
 		{crash, "after: a, by: 50ms, leader: elected", "leader-lost"},
 		{crash, "after: a, during: 0s..50ms, leader: none", ""},
 		{crash, "after: a, elections: 0", "too-many"},
-		{crash, "after: a, by: 3500ms, leader: elected", unknown},
+		{crash, "after: a, by: 3500ms, leader: elected", ""},
 		{"timeline: [{at: 1s, await: {name: a, event: boot}}]\n", "after: a, by: 1s, leader: elected", unknown},
 		{rounds, "after: a, by: 50ms, leader: node(a)", ""},
 		{rounds, "after: a, by: 150ms, leader: node(a)", "named-leader-missing"},

@@ -18,33 +18,26 @@ func isTiming(e script.Expectation) bool {
 	return is
 }
 
-// finishDuration ends the timeline, and keeps the clients running while an upper limit depends on an open wait. No
-// entry starts in that time, and those in effect stay until their own end. It returns false if the run is over.
+// finishDuration ends the scenario's time. The run continues for as long as its expectations need: up to the last moment
+// of those with `after`, and then while an upper limit depends on an open wait. It returns false if the run is over.
 func (r *Run) finishDuration() bool {
 	r.endCounts()
-	r.play.EndDuration()
-	end, bounds := r.now(), r.expect.bounds
-	for _, b := range bounds {
-		b.heldSoFar = !b.exceeded()
-	}
-	if slices.ContainsFunc(bounds, (*bound).awaitsRequests) && !r.runUntilNoticed() {
+	x, duration, before := &r.expect, r.now(), r.load()
+	if x.lastRelative > duration && !r.playUntil(x.lastRelative) {
 		return false
 	}
-	r.play.Meter().Close(r.now())
-	waits := func(b *bound) bool { return !b.decided && b.isOpen() && r.now() < end+b.overtime() }
-	waiting := func() bool { return slices.ContainsFunc(bounds, waits) }
-	if waiting() && (r.play.QuorumConnected() || r.faultIsEnding()) {
-		r.watch.Note("the duration has ended; the run continues until the clients are served")
-		// The run ends just after the last wait, which would otherwise look as if the end had cut it short.
-		if !r.runWhile(waiting) || !r.playUntil(r.now()+time.Microsecond) {
-			return false
+	r.play.EndDuration()
+	if !r.followWaits() {
+		return false
+	}
+	if r.now() > duration {
+		r.scenario.Duration = r.now()
+		for i, count := range r.load() {
+			x.addedLoad[i] = count - before[i]
 		}
 	}
-	if r.now() > end {
-		r.scenario.Duration = r.now()
-	}
 	// The settling follows an election as a longer run would, unless it ends a fault early. The clients do not retry.
-	for _, b := range bounds {
+	for _, b := range x.bounds {
 		for i := range b.limits() {
 			b.cutOff[i] = b.unfinished(i) && (b.byClients() || r.faultIsEnding())
 		}
@@ -52,26 +45,71 @@ func (r *Run) finishDuration() bool {
 	return true
 }
 
+// loadMetrics grow with time alone, so their totals leave out the time that [Run.finishDuration] adds.
+var loadMetrics = [...]script.Metric{script.Commits, script.RPCs, script.Bytes, script.Gets}
+
+func (r *Run) load() (counts [len(loadMetrics)]uint64) {
+	for i, m := range loadMetrics {
+		counts[i] = r.watch.Metric(m)
+	}
+	return counts
+}
+
+// followWaits keeps the clients running while an upper limit depends on an open wait. No entry starts in that time, and
+// those in effect stay until their own end. It returns false if the run is over.
+func (r *Run) followWaits() bool {
+	end, bounds, meter := r.now(), r.expect.bounds, r.play.Meter()
+	for _, b := range bounds {
+		b.heldSoFar = !b.exceeded()
+	}
+	noticed := end
+	if slices.ContainsFunc(bounds, (*bound).awaitsRequests) {
+		noticed = r.outageNoticedBy()
+	}
+	// A request that meets a cluster without a leader belongs to that outage, however briefly it waits.
+	if !r.runWhile(func() bool { return r.now() < noticed && r.lacksLeader() }) {
+		return false
+	}
+	meter.Close(r.now())
+	if noticed > r.now() && !r.playUntil(noticed) {
+		return false
+	}
+	waits := func(b *bound) bool { return !b.decided && b.isOpen() && r.now() < end+b.overtime() }
+	waiting := func() bool { return slices.ContainsFunc(bounds, waits) }
+	if !waiting() || (!r.play.QuorumConnected() && !r.faultIsEnding()) {
+		return true
+	}
+	r.watch.Note("the duration has ended; the run continues until the clients are served")
+	// The run ends just after the last wait, which would otherwise look as if the end had cut it short.
+	return r.runWhile(waiting) && r.playUntil(r.now()+time.Microsecond)
+}
+
+func (r *Run) lacksLeader() bool {
+	led, _ := r.play.Meter().Led()
+	return !led && r.showsLeaders()
+}
+
 // awaitsRequests reports whether a request that starts after the duration can still exceed a limit.
 func (b *bound) awaitsRequests() bool {
 	return b.byClients() && b.tracked.To == 0 && b.x.r.scenario.Clients.Every > 0 && b.overtime() > 0
 }
 
-// runUntilNoticed gives the clients time for a request after the last fault. They may all have been idle since.
-func (r *Run) runUntilNoticed() bool {
+// outageNoticedBy returns the time by which the clients would show an outage that has begun. They may all have been idle
+// since the last fault. Their next request follows within one and a half intervals, and is overdue after their timeout.
+func (r *Run) outageNoticedBy() time.Duration {
 	var last time.Duration
 	for _, f := range r.play.World.Faults().All() {
 		if f.Origin == fault.Timeline || f.Origin == fault.Code {
 			last = max(last, f.Start.At)
 		}
 	}
-	if led, _ := r.play.Meter().Led(); !led && r.showsLeaders() {
+	if r.lacksLeader() {
 		last = r.now()
 	}
-	clients := &r.scenario.Clients
-	// An answer may be in flight, and the next request follows within one and a half intervals.
-	noticed := last + clients.Timeout + 2*clients.Every
-	return last == 0 || noticed <= r.now() || r.playUntil(noticed)
+	if last == 0 {
+		return 0
+	}
+	return last + 2*r.scenario.Clients.Every + r.scenario.Clients.Timeout
 }
 
 // faultIsEnding reports whether some fault ends now or later by itself.

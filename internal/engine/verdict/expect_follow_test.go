@@ -129,3 +129,44 @@ func TestStrandedClientDoesNotDistortAPercentile(t *testing.T) {
 		"cluster: {pre_vote: true}\nexpect: {latency_p50: '< 100ms'}")
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }
+
+func TestAddedTimeChangesNoOtherFigure(t *testing.T) {
+	const text = "duration: 3s\nclients: {count: 2, timeout: 5s}\ntimeline: [{at: 2900ms, crash: follower}]\nexpect:\n" +
+		"- {commits: '>= 1'}\n- {by: 3s, commits: '>= 1'}\n" +
+		"- {latency_p50: '< 1ms', seeds: pooled}\n- {by: 3s, latency_p50: '< 1ms', seeds: pooled}\n"
+	r := runUserFile(t, text)
+	require.Greater(t, r.Virtual, 7*time.Second)
+	slices.SortFunc(r.Readings, func(a, b scenarios.Reading) int { return a.Index - b.Index })
+	require.InDelta(t, r.Readings[1].Value, r.Readings[0].Value, 2, "each client may have a request in flight")
+	require.Equal(t, r.Readings[3].Sample.Sent.All, r.Readings[2].Sample.Sent.All)
+}
+
+func TestLimitWithAfterIsCheckedBeyondTheDuration(t *testing.T) {
+	const text = "start: ready\nduration: 1s\n" +
+		"timeline: [{at: 990ms, await: {name: a}}, {after: a, delay: 20ms, crash: leader}]\nexpect: {after: a, "
+	require.Equal(t, "timing/failover", runUserFile(t, text+"during: 0s..1s, failover: '< 50ms'}").ID)
+	require.Equal(t, scenarios.Violation, runUserFile(t, text+"by: 50ms, leader: elected}").Verdict)
+	require.Equal(t, scenarios.Pass, runUserFile(t, text+"during: 0s..1s, failover: '< 5s'}").Verdict)
+}
+
+func TestFaultThatSparesTheQuorumClipsNoOutage(t *testing.T) {
+	r := runUserFile(t, "start: ready\nduration: 5s\ncluster: {nodes: 5, election_timeout: 1s..2s}\n"+
+		"timeline: [{at: 1s, crash: leader}, {at: 1300ms, for: 10ms, pause: follower}]\n"+
+		"expect: {during: 500ms..1200ms, failover: '< 500ms'}")
+	require.Equal(t, "timing/failover", r.ID, r.Line())
+}
+
+func TestPoolDoesNotAbsorbAnEndlessOutage(t *testing.T) {
+	r := runUserFile(t, "duration: 4s\nclients: {count: 2}\ntimeline: [{at: 3s, crash: majority}]\n"+
+		"expect: {during: 1s..4s, latency_p99: '< 2s', seeds: pooled}")
+	require.Equal(t, "timing/never-served", r.ID, r.Line())
+}
+
+func TestPooledFigureOfAbandonedRequestsIsALowerBound(t *testing.T) {
+	f := scenariotest.Parse(t, "duration: 5s\nclients: {count: 2, timeout: 100ms}\n"+
+		"timeline: [{during: 1s..3s, crash: all}]\nexpect: {latency: '< 50ms', seeds: pooled}")
+	goal := f.Goals(nil)[0]
+	goal.Add(new(f.Run(1, scenarios.Options{})))
+	figure, _ := goal.Pooled()
+	require.True(t, figure.Missed && figure.LowerBound)
+}

@@ -131,7 +131,7 @@ func (r *recording) after(a script.After) truth {
 		a.Want, last = w, w.To
 	}
 	if last > r.scenario.Duration {
-		return holds
+		return open // the run continues beyond the recording
 	}
 	return r.evaluate(a.Want)
 }
@@ -262,7 +262,7 @@ func (r *recording) timing(w *script.Timing, worst bool) bool {
 	return compare(longest, limit.Op, limit.Value)
 }
 
-// nextFault returns the first fault from a time on that stops nodes or messages of a connected quorum.
+// nextFault returns the first fault from a time on that breaks the quorum, or stops anything under a leader.
 func (r *recording) nextFault(from time.Duration, ofClients bool) time.Duration {
 	next := forever
 	for _, s := range r.started {
@@ -271,7 +271,8 @@ func (r *recording) nextFault(from time.Duration, ofClients bool) time.Duration 
 			!e.Trigger.Ends() {
 			return forever
 		}
-		stops := slices.Contains([]string{"crash", "pause", "partition", "cut"}, e.Action.Verb()) || !r.at(s.At).connected()
+		stops := slices.Contains([]string{"crash", "pause", "partition", "cut"}, e.Action.Verb())
+		stops = (stops && r.at(s.At-1).leader() != raftdef.None) || !r.at(s.At).connected()
 		if s.At >= from && stops && r.at(s.At-1).connected() {
 			next = min(next, s.At)
 		}
