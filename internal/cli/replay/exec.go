@@ -110,7 +110,8 @@ func execTargets(r *scenarios.Run, target string) ([]raftdef.NodeID, error) {
 	case len(nodes) > 0:
 		return nodes, nil
 	case target == "leader" || target == "all":
-		return nil, fmt.Errorf("--exec: no node matches %s at %v; name a node, or choose another --at", target, r.World().Now())
+		return nil, fmt.Errorf("--exec: no node matches %s at %v; name a node, or choose another --at",
+			target, r.World().Now())
 	}
 	return nil, fmt.Errorf("--exec: there is no node %q; want n1 to n%d, leader or all", target, len(r.Watch().Nodes()))
 }

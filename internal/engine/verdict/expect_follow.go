@@ -18,8 +18,9 @@ func isTiming(e script.Expectation) bool {
 	return is
 }
 
-// finishDuration ends the scenario's time. The run continues for as long as its expectations need: up to the last moment
-// of those with `after`, and then while an upper limit depends on an open wait. It returns false if the run is over.
+// finishDuration ends the scenario's time. The run continues for as long as its expectations need: up to the last
+// moment of those with `after`, and then while an upper limit depends on an open wait. It returns false if the run is
+// over.
 func (r *Run) finishDuration() bool {
 	r.endCounts()
 	x, duration, before := &r.expect, r.now(), r.load()
@@ -94,8 +95,8 @@ func (b *bound) awaitsRequests() bool {
 	return b.byClients() && b.tracked.To == 0 && b.x.r.scenario.Clients.Every > 0 && b.overtime() > 0
 }
 
-// outageNoticedBy returns the time by which the clients would show an outage that has begun. They may all have been idle
-// since the last fault. Their next request follows within one and a half intervals, and is overdue after their timeout.
+// outageNoticedBy returns the time by which the clients would show an outage that has begun. They may all have been
+// idle since the last fault. Their next request follows within two intervals, and is overdue after their timeout.
 func (r *Run) outageNoticedBy() time.Duration {
 	var last time.Duration
 	for _, f := range r.play.World.Faults().All() {
