@@ -117,6 +117,7 @@ import "embed"
 //go:embed regressions/new-cluster-with-prevote.yaml
 //go:embed regressions/probe-flood.yaml
 //go:embed regressions/promise-of-an-earlier-attempt.yaml
+//go:embed regressions/released-snapshot-never-sent.yaml
 //go:embed regressions/removed-with-the-longest-log.yaml
 //go:embed regressions/restart-during-a-snapshot.yaml
 //go:embed regressions/slow-disk-acknowledges.yaml

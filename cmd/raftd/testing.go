@@ -77,6 +77,7 @@ func (t *testOptions) set(name, value string) error {
 			"max-chunk-bytes": &t.MaxChunkBytes, "max-uncommitted-bytes": &t.MaxUncommittedBytes,
 			"max-append-bytes": &t.MaxAppendBytes, "max-entries": &t.MaxEntries, "max-reads": &t.MaxReads,
 			"max-apply": &t.MaxApply, "snapshot-write-bytes": &t.SnapshotWriteBytes, "max-appended": &t.MaxAppended,
+			"max-retained-snapshot": &t.MaxRetainedSnapshot,
 		}[name]
 		if to == nil {
 			return fmt.Errorf("unknown test option %q", name)

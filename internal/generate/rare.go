@@ -212,6 +212,7 @@ func (f *fitter) fitRareKeys() {
 	}
 	if !caps.Has(capability.Internals) {
 		f.s.Cluster.BatchDelay = 0
+		f.s.Cluster.MaxRetainedSnapshot = 0
 		setLiveness(f.s, script.Liveness{})
 	}
 	if !core || f.forbids(subject.FaultDelay) {

@@ -37,3 +37,20 @@ func TestRareKeysAreFittedAndRoundTrip(t *testing.T) {
 		require.False(t, staysDown || selected.Cluster.Late > 0, "seed %d: no restart would start the node", seed)
 	}
 }
+
+func TestSwarmReleasesSnapshotsOfTheBuiltInRaft(t *testing.T) {
+	limits := map[int]int{}
+	for seed := range uint64(200) {
+		s := Swarm(seed, 0)
+		limits[s.Cluster.MaxRetainedSnapshot]++
+		if s.Cluster.MaxRetainedSnapshot == 0 {
+			continue
+		}
+		read, err := script.Read("released.yaml", script.Format(s))
+		require.NoError(t, err)
+		require.Equal(t, s.Cluster, read.Cluster)
+		require.Equal(t, s.Expect, read.Expect, "positions follow the added line")
+		require.Zero(t, Fit(s, seed, serverSubject(), Selection{}).Cluster.MaxRetainedSnapshot)
+	}
+	require.Len(t, limits, 3, "the default, and two lower limits")
+}

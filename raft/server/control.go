@@ -28,6 +28,8 @@ type TestOptions struct {
 	MaxInflight, MaxInflightBytes, MaxChunkBytes, MaxUncommittedBytes int
 	// MaxAppendBytes, MaxEntries, MaxReads, MaxApply, SnapshotWriteBytes and MaxAppended are as in [replica.Options].
 	MaxAppendBytes, MaxEntries, MaxReads, MaxApply, SnapshotWriteBytes, MaxAppended int
+	// MaxRetainedSnapshot is as in [replica.Options].
+	MaxRetainedSnapshot int
 }
 
 // apply changes what a replica is started with.
@@ -37,6 +39,7 @@ func (t *TestOptions) apply(o *replica.Options) {
 	o.MaxChunkBytes, o.MaxUncommittedBytes = t.MaxChunkBytes, t.MaxUncommittedBytes
 	o.MaxAppendBytes, o.MaxEntries, o.MaxReads = t.MaxAppendBytes, t.MaxEntries, t.MaxReads
 	o.MaxApply, o.SnapshotWriteBytes, o.MaxAppended = t.MaxApply, t.SnapshotWriteBytes, t.MaxAppended
+	o.MaxRetainedSnapshot = t.MaxRetainedSnapshot
 }
 
 // controlService lets tests reach into the node.

@@ -41,9 +41,11 @@ func (p *play) args(id raftdef.NodeID) []string {
 		"--session-ttl", p.real(c.SessionTTL).String(), "--max-sessions", fmt.Sprint(c.MaxSessions),
 		"--test-control", "--test-options", fmt.Sprintf(
 			"wait=on,pre-vote=%s,check-quorum=%s,reads=%s,max-inflight=%d,max-inflight-bytes=%d,max-chunk-bytes=%d,max-uncommitted-bytes=%d,segment-bytes=%d,"+
-				"max-append-bytes=%d,max-entries=%d,max-reads=%d,max-apply=%d,snapshot-write-bytes=%d,max-appended=%d",
+				"max-append-bytes=%d,max-entries=%d,max-reads=%d,max-apply=%d,snapshot-write-bytes=%d,max-appended=%d,"+
+				"max-retained-snapshot=%d",
 			onOff(c.PreVote), onOff(c.CheckQuorum), reads, c.MaxInflight, c.MaxInflightBytes, c.SnapshotChunk, c.MaxUncommittedBytes, c.SegmentBytes,
-			c.MaxAppendBytes, c.MaxEntries, c.MaxReads, c.MaxApply, c.SnapshotWrite, c.MaxAppended),
+			c.MaxAppendBytes, c.MaxEntries, c.MaxReads, c.MaxApply, c.SnapshotWrite, c.MaxAppended,
+			c.MaxRetainedSnapshot),
 	}
 	if c.BatchDelay != 0 {
 		args = append(args, "--batch-delay", p.real(max(c.BatchDelay, 0)).String())

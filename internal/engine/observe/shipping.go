@@ -12,6 +12,7 @@ type shipping struct {
 	changed raftdef.Index // the configuration of the sender
 	boot    uint32        // of the node
 	index   raftdef.Index
+	base    raftdef.Index // a node whose log ends before it still needs this snapshot
 }
 
 // ships judges a part of a snapshot that leaves a leader: it finishes what it has begun to send, though there be a later one by then. If it
@@ -25,14 +26,20 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
 	from.noteChunk(to, m, p.w.world.Now())
+	if r, ok := p.w.world.Process(from.ID).(snapshotted); ok {
+		// A snapshot that was serialized for this transfer is newer than the one for which the log was compacted.
+		from.catchUps[to].first = min(from.catchUps[to].first, r.LatestSnapshot())
+	}
 	if now.by == was.by && now.term == was.term && now.index == was.index {
 		n.shipping.changed = now.changed
 		return // the boot stays that in which it began: of a later one the leader may have yet to hear
 	}
+	// A transfer ends when the node has the snapshot or all compacted entries, however far beyond them the snapshot is.
+	now.base = min(from.Seen.Base, now.index)
 	n.shipping = now
-	begun := was.index
-	keep := from.mostKept
-	if was.index = now.index; now == was && !n.Wiped && !n.PutBack && n.Seen.LastIndex+keep < begun { // who has another disk starts anew
+	begun, needed := was.index, n.Seen.LastIndex < was.base
+	was.index, was.base = now.index, now.base
+	if now == was && needed && !n.Wiped && !n.PutBack { // who has another disk starts anew
 		p.w.Fail(snapshotAbandoned, failure.Fields{Node: from.ID, Peer: to, Index: now.index, OtherIndex: begun})
 	}
 }

@@ -45,6 +45,7 @@
 //	  max_sessions: 1000           # client sessions; default unlimited
 //	  snapshot_write: 64KiB        # snapshot bytes written between syncs; default 4 MiB
 //	  max_appended: 100B           # maximum size of a value after an append; default almost 8 MiB
+//	  max_retained_snapshot: 1B    # a larger snapshot is serialized again for followers; default 16 MiB
 //
 //	network:
 //	  latency: 1ms..10ms           # default; one way, random for each message

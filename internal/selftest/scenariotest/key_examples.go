@@ -75,6 +75,7 @@ func addOptions(examples map[string]string) {
 		{"snapshot_keep", "<<1000|0>>", "snapshot_every: 5, ", outage, ""},
 		{"snapshot_chunk", "<<1MiB|16B>>", "snapshot_every: 5, ", outage, ""},
 		{"snapshot_write", "<<1MiB|16B>>", "snapshot_every: 5, ", "", ""},
+		{"max_retained_snapshot", "<<1MiB|1B>>", "snapshot_every: 5, ", outage, ""},
 		{"max_inflight", "<<512|1>>", "", "", busy},
 		{"max_inflight_bytes", "<<1MiB|1B>>", "", "", busy},
 		{"max_uncommitted_bytes", "<<1MiB|1B>>", "", "", busy},

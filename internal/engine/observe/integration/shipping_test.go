@@ -43,3 +43,24 @@ timeline:
     join: n7
 `)
 }
+
+// n3's late reply acknowledges all compacted entries, which ends the transfer of a snapshot far beyond them. It needs
+// another one after the next compaction.
+func TestAcknowledgementEndsTheTransferOfAnOfferedSnapshot(t *testing.T) {
+	isLegal(t, 1, 5, `
+duration: 3s
+cluster: {nodes: 3, election_timeout: 3s..4s, pre_vote: true, snapshot_keep: 0, max_retained_snapshot: 1B}
+clients: {count: 1, rate: 0/s, keys: 1, mix: {put: 100%}}
+timeline:
+  - {at: 0s, timeout: n1}
+  - {during: 0s..1500ms, hold: {from: n3, to: n1}}
+  - {at: 200ms, burst: 5}
+  - {at: 700ms, snapshot: n1}
+  - {during: 800ms..2500ms, cut: {from: n1, to: n3}}
+  - {at: 800ms, burst: 10}
+  - {at: 1600ms, burst: 10}
+  - {at: 2300ms, snapshot: n1}
+expect:
+  - always: safety
+`)
+}
