@@ -613,3 +613,13 @@ func TestMemoryDoesNotGrowWithTheLog(t *testing.T) {
 	require.Less(t, n.disk.logBytes(), 1<<20)
 	runtime.KeepAlive(n)
 }
+
+func TestPauseAfterFailedSnapshotsStopsAtAMinute(t *testing.T) {
+	n := startLeader(t, nil)
+	n.puts(1, 1)
+	n.disk.failing = "create"
+	for range 8 {
+		require.ErrorIs(t, n.Compact(), errDisk)
+	}
+	require.Contains(t, n.lines[len(n.lines)-1], "tries again in 1m0s")
+}
