@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/util/tier"
+	"raftsim/raft/raftpb"
 	"raftsim/raft/server/client"
 )
 
@@ -133,4 +135,44 @@ func TestTheNameOfTheNextCluster(t *testing.T) {
 	for name, want := range map[string]string{"raftd": "raftd-2", "raftd-2": "raftd-3", "raftd-9": "raftd-10", "a-b": "a-b-2", "a-1": "a-1-2", "a-02": "a-02-2", "-2": "-2-2"} {
 		require.Equal(t, want, nextName(name))
 	}
+}
+
+func TestRestoredClusterReusesNoSession(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	defer c.keepLogs(t)
+	c.start(t, 0)
+	c.must(t, 0, "put", "key", "value")
+	backup := c.copyOf(t, 0)
+	c.start(t, 0)
+	var held []uint64
+	for range 3 {
+		c.must(t, 0, "health", "--ready")
+		conn, err := c.client(t).Conn(c.addresses[0])
+		require.NoError(t, err)
+		do := func(q *raftpb.Request) *raftpb.Response {
+			r, err := raftpb.NewKVClient(conn).Do(soon(t), q)
+			require.NoError(t, err)
+			return r
+		}
+		earlier := held
+		for range 5 {
+			r := do(&raftpb.Request{Op: raftpb.Op_OP_OPEN, Seq: 1})
+			require.Equal(t, raftpb.Status_STATUS_OK, r.Status)
+			require.NotContains(t, held, r.Opened)
+			held = append(held, r.Opened)
+		}
+		for _, session := range earlier {
+			r := do(&raftpb.Request{Session: session, Seq: 1, Op: raftpb.Op_OP_PUT, Key: []byte("key")})
+			require.Equal(t, raftpb.Status_STATUS_EXPIRED, r.Status)
+		}
+		c.restore(t, 0, backup)
+		require.Equal(t, exitDone, runAlone(t, "recover", "--data", c.data(0), "--understood").code)
+		c.startWith(t, 0, "--cluster=raftd-2")
+	}
+	require.Equal(t, "value\n", c.must(t, 0, "get", "key"))
+	require.Regexp(t, ` n1 +\d+(,\d{3}){4,5} `, c.must(t, 0, "status"))
+	var n nodeStatus
+	require.NoError(t, json.Unmarshal([]byte(c.must(t, 0, "status", "--json")), &n))
+	require.Less(t, n.Commit, uint64(1<<53))
 }
