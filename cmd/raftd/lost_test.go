@@ -104,6 +104,8 @@ func TestAnOlderCopyOfAFolder(t *testing.T) {
 	leader := c.leader(t, cl)
 	require.NotEqual(t, k, leader)
 	c.stop(t, k)
+	// With the latest marks, it is like a copy that was taken since they were sent.
+	require.NoError(t, os.Rename(filepath.Join(c.data(k), "marks"), filepath.Join(older, "marks")))
 	require.NoError(t, os.RemoveAll(c.data(k)))
 	require.NoError(t, os.Rename(older, c.data(k)))
 	c.start(t, k)

@@ -33,6 +33,7 @@ var dataRemedies = []struct {
 	{"deleted while running", mishap.deletedWhileRunning},
 	{"missing or corrupt node.json", mishap.lostOwner},
 	{"corrupt book.json", mishap.corruptBook},
+	{"corrupt marks", mishap.corruptMarks},
 	{"directory of another name", mishap.otherName},
 	{"directory of an earlier cluster", mishap.leftoverDirectory},
 	{"copy at another address", mishap.copyElsewhere},
@@ -169,6 +170,12 @@ func (m mishap) corruptBook(t *testing.T) {
 	m.serve(t, m.k, m.peersFlag(0, 1, 2))
 }
 
+func (m mishap) corruptMarks(t *testing.T) {
+	require.NoError(t, os.WriteFile(m.file("marks"), []byte("{}"), 0o600))
+	m.refused(t, "marks is corrupt", wipeAdvice(m.data(m.k)))
+	m.rejoin(t, m.k)
+}
+
 func (m mishap) otherName(t *testing.T) {
 	m.nodes[m.k].kill()
 	m.serve(t, m.k, "--cluster=other")
@@ -276,7 +283,7 @@ func (m mishap) majorityLost(t *testing.T) {
 	}
 }
 
-// Only a leader detects an older copy, so the election timeouts are long enough that a busy machine deposes none.
+// Only a leader is sure to detect a recent copy, so the election timeouts are too long for a busy machine to depose it.
 func TestOlderCopyRemedy(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()

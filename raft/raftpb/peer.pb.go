@@ -143,7 +143,9 @@ type Hello struct {
 	From        uint64 `protobuf:"varint,4,opt,name=from,proto3" json:"from,omitempty"`
 	To          uint64 `protobuf:"varint,5,opt,name=to,proto3" json:"to,omitempty"`
 	// The sender's incarnation, which distinguishes nodes that reuse an ID after a disk wipe.
-	Incarnation   uint64 `protobuf:"varint,6,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	Incarnation uint64 `protobuf:"varint,6,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	// For Meet: if not 0, a new mark, which is durable at the sender. The call fails unless the receiver has stored it.
+	Mark          uint64 `protobuf:"varint,7,opt,name=mark,proto3" json:"mark,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -220,6 +222,13 @@ func (x *Hello) GetIncarnation() uint64 {
 	return 0
 }
 
+func (x *Hello) GetMark() uint64 {
+	if x != nil {
+		return x.Mark
+	}
+	return 0
+}
+
 type Met struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Whether messages from the caller's ID have been accepted before.
@@ -229,7 +238,9 @@ type Met struct {
 	// Whether that configuration includes the caller's ID.
 	Member bool `protobuf:"varint,3,opt,name=member,proto3" json:"member,omitempty"`
 	// Whether the responder has been a member and still has its log. If not, it may have forgotten the caller.
-	Begun         bool `protobuf:"varint,4,opt,name=begun,proto3" json:"begun,omitempty"`
+	Begun bool `protobuf:"varint,4,opt,name=begun,proto3" json:"begun,omitempty"`
+	// The caller's highest mark that the responder has received, or 0. Unset in earlier releases.
+	Mark          *uint64 `protobuf:"varint,5,opt,name=mark,proto3,oneof" json:"mark,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -290,6 +301,13 @@ func (x *Met) GetBegun() bool {
 		return x.Begun
 	}
 	return false
+}
+
+func (x *Met) GetMark() uint64 {
+	if x != nil && x.Mark != nil {
+		return *x.Mark
+	}
+	return 0
 }
 
 // Address is a node's network address.
@@ -1331,19 +1349,22 @@ const file_peer_proto_rawDesc = "" +
 	"\bmessages\x18\x02 \x03(\v2\x13.raftsim.v1.MessageR\bmessages\x121\n" +
 	"\taddresses\x18\x03 \x03(\v2\x13.raftsim.v1.AddressR\taddresses\x12\x13\n" +
 	"\x05as_of\x18\x04 \x01(\x04R\x04asOf\"\t\n" +
-	"\aReceipt\"\xa4\x01\n" +
+	"\aReceipt\"\xb8\x01\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12!\n" +
 	"\fcluster_name\x18\x02 \x01(\tR\vclusterName\x12\x18\n" +
 	"\acluster\x18\x03 \x01(\x04R\acluster\x12\x12\n" +
 	"\x04from\x18\x04 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x05 \x01(\x04R\x02to\x12 \n" +
-	"\vincarnation\x18\x06 \x01(\x04R\vincarnation\"z\n" +
+	"\vincarnation\x18\x06 \x01(\x04R\vincarnation\x12\x12\n" +
+	"\x04mark\x18\a \x01(\x04R\x04mark\"\x9c\x01\n" +
 	"\x03Met\x12\x14\n" +
 	"\x05known\x18\x01 \x01(\bR\x05known\x12/\n" +
 	"\x13configuration_index\x18\x02 \x01(\x04R\x12configurationIndex\x12\x16\n" +
 	"\x06member\x18\x03 \x01(\bR\x06member\x12\x14\n" +
-	"\x05begun\x18\x04 \x01(\bR\x05begun\"]\n" +
+	"\x05begun\x18\x04 \x01(\bR\x05begun\x12\x17\n" +
+	"\x04mark\x18\x05 \x01(\x04H\x00R\x04mark\x88\x01\x01B\a\n" +
+	"\x05_mark\"]\n" +
 	"\aAddress\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\x04R\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x12\n" +
@@ -1493,6 +1514,7 @@ func file_peer_proto_init() {
 	if File_peer_proto != nil {
 		return
 	}
+	file_peer_proto_msgTypes[3].OneofWrappers = []any{}
 	file_peer_proto_msgTypes[5].OneofWrappers = []any{
 		(*Message_RequestVote)(nil),
 		(*Message_VoteReply)(nil),

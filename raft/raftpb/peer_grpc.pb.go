@@ -35,7 +35,7 @@ type PeerClient interface {
 	// separate stream that the receiver opens. The first batch identifies the sender. A receiver that rejects the sender
 	// closes the stream with an error status.
 	Deliver(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[Parcel, Receipt], error)
-	// Meet asks whether the caller, whose disk is empty, has been part of the cluster before.
+	// Meet asks whether the caller has been part of the cluster before, and how far its data directory had got.
 	Meet(ctx context.Context, in *Hello, opts ...grpc.CallOption) (*Met, error)
 }
 
@@ -80,7 +80,7 @@ type PeerServer interface {
 	// separate stream that the receiver opens. The first batch identifies the sender. A receiver that rejects the sender
 	// closes the stream with an error status.
 	Deliver(grpc.ClientStreamingServer[Parcel, Receipt]) error
-	// Meet asks whether the caller, whose disk is empty, has been part of the cluster before.
+	// Meet asks whether the caller has been part of the cluster before, and how far its data directory had got.
 	Meet(context.Context, *Hello) (*Met, error)
 	mustEmbedUnimplementedPeerServer()
 }

@@ -21,7 +21,12 @@ func (e *LostError) Error() string {
 
 // forgotten ends the node, for good, when its leader knows that it had acknowledged more than it holds.
 func (r *Replica) forgotten(m *raft.Message) {
+	r.Disown(fmt.Sprintf("%v, which leads, knows that it had acknowledged entry %d, and its log ends at entry %d",
+		m.From, m.Append.Acknowledged, r.core.Status().LastIndex))
+}
+
+// Disown halts the node with a [LostError] of that reason, and marks its log so that later boots fail too.
+func (r *Replica) Disown(reason string) {
 	r.wal.Disown()
-	r.halt(&LostError{Node: r.id, Reason: fmt.Sprintf("%v, which leads, knows that it had acknowledged entry %d, and its log ends at entry %d",
-		m.From, m.Append.Acknowledged, r.core.Status().LastIndex)})
+	r.halt(&LostError{Node: r.id, Reason: reason})
 }

@@ -80,6 +80,7 @@ func (d *disk) close() {
 	d.log.close()
 	d.snaps.close()
 	if d.notes != nil {
+		_ = syncData(d.notes.file) // so that a disowned log stays so; after a failure the note is behind, which is safe
 		d.notes.file.Close()
 	}
 }

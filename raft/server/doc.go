@@ -18,6 +18,7 @@
 //
 //	node.json    node ID, and the cluster's name and identity
 //	book.json    peer addresses
+//	marks        counters by which peers recognize an older copy of the directory
 //	lock         held by the running process
 //	log.end      the position up to which the log is known to be durable
 //	log/         segments and snapshots (packages wal and snapshot); segments may end in zeros
