@@ -139,10 +139,7 @@ func (s *step) takesEntriesOf(batch []batched) *Violation {
 	if s.fork != 0 {
 		first = s.fork
 	}
-	first = max(first, o.Changed) // a snapshot covers the entries before it
-	for s.was.leads() && s.fork == 0 && first <= o.LastIndex && s.entry(first).Term == s.was.term {
-		first++
-	}
+	first = s.skipOwnEntries(max(first, o.Changed)) // a snapshot covers the entries before Changed
 	if s.fork == 0 && first > o.LastIndex {
 		return nil
 	}

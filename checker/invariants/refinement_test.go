@@ -115,6 +115,18 @@ func commitsFirst(n []*fake) {
 	n[1].gets(n[3].has(1, 1), 0, func(o *Observation) { o.Commit = 1 })
 }
 
+// appendsAndStepsDown has the leader of term 1 become a follower in a term, with a new entry of that term.
+func appendsAndStepsDown(n []*fake, term raftdef.Term) {
+	votesOnce(n)
+	n[1].gets(n[2].has(term, 0), 2, func(o *Observation) {
+		o.Role, o.Term = raftdef.Follower, term
+		if term > 1 {
+			o.Vote = raftdef.None
+		}
+		n[1].puts(2, term)
+	})
+}
+
 func TestRefinement(t *testing.T) {
 	nothing := func(*Observation) {}
 	candidate := func(term raftdef.Term) func(o *Observation) {
@@ -144,6 +156,10 @@ func TestRefinement(t *testing.T) {
 			})
 			n[1].gets(n[2].tells(2, 1, 1, 1, 2), 0, nothing)
 		}, ""},
+		{"a leader appends and steps down in one event", func(n []*fake) { appendsAndStepsDown(n, 1) }, ""},
+		{"a leader steps down and appends an entry of a later term", func(n []*fake) { appendsAndStepsDown(n, 2) },
+			"n1 changes its log from index 2 on in term 2 without receiving entries: " +
+				"HandleAppendEntriesRequest is not enabled"},
 		{"a restart, a snapshot and what comes after it", func(n []*fake) {
 			votesOnce(n)
 			commitsFirst(n)
