@@ -19,6 +19,8 @@ type clock struct {
 	// resumes is the reading up to which a fault has made timers unpredictable. jitter is set while that lasts.
 	resumes time.Duration
 	jitter  bool
+	// retimed is like resumes, but leaves out the steps forward, which only make the running timers fire sooner.
+	retimed time.Duration
 	// delay is the most that the current jitter adds to a timer.
 	delay time.Duration
 	// stalledUntil is the virtual time at which the latest slow sync or other stall ends. It may outlast its fault.
@@ -144,7 +146,8 @@ func (n *Node) Pace(p fault.Pace) {
 		n.setFastPaths()
 		switch {
 		case p.By > 0:
-			n.suspend(0)
+			n.steps++
+			n.forgetTimers()
 		case p.By < 0:
 			// The simulator itself delays the timers of a process with only one clock. The step prolongs a running lease
 			// too, and a timer that fires during the lease starts again.
@@ -177,7 +180,13 @@ func (n *Node) noteLongSyncs() {
 
 // suspend forgets the running timers, and ignores those that start within a time.
 func (n *Node) suspend(length time.Duration) {
+	n.forgetTimers()
+	n.clock.resumes += length
+	n.clock.retimed = n.clock.resumes
+}
+
+func (n *Node) forgetTimers() {
 	now := n.m.world.Now()
-	n.clock.resumes = max(n.clock.resumes, n.clock.read(now)) + length
+	n.clock.resumes = max(n.clock.resumes, n.clock.read(now))
 	n.ripe, n.following, n.m.suspended = now, raftdef.None, true
 }

@@ -22,6 +22,8 @@ type leadership struct {
 	// window is the start of the period over which appends are counted, and log the leader's state then.
 	window Stamp
 	log    raftdef.Status
+	// steps counts the steps forward of its clock in that period.
+	steps int
 	// ledAt is its latest message on the wire, and steadySince the first after which they have had no long gap.
 	ledAt, steadySince time.Duration
 	// ledIn is the term of that message.
@@ -154,13 +156,17 @@ func (n *Node) sweepPeers() {
 		p.appends, p.entries = 0, 0
 	}
 	n.window, n.log, n.busy = Stamp{At: n.m.world.Now()}, log, false
+	n.steps = 0
 }
 
 // checkRate checks that an idle leader waits for its heartbeat timer.
 func (n *Node) checkRate(to raftdef.NodeID) {
 	elapsed, certain := n.Elapsed(n.window.At)
 	most := int(elapsed/max(n.limits.fastestBeat, 1)) + 3
-	if !n.exact() { // a separate heartbeat may be followed by an empty append
+	if c := &n.clock; n.exact() { // a step forward fires the timer once, however many intervals it skips
+		certain = !c.jitter && c.read(n.window.At) > c.retimed
+		most += n.steps
+	} else { // a separate heartbeat may be followed by an empty append
 		most *= 2
 	}
 	// A read that waits for a quorum may be retried, and replies that were held may each cause an append.

@@ -234,6 +234,17 @@ var limits = []limit{
 		b.wins()
 		b.leads(2*time.Second, d, 2)
 	}},
+	{"clock step", "heartbeats-too-frequent", timers.Exact, 50 * ms, time.Second, func(b *bench, d time.Duration) {
+		b.wins()
+		b.leads(time.Second, 50*ms, 2)
+		for range 5 {
+			b.Pace(fault.Pace{Change: fault.ClockSet, By: time.Second})
+			for range d / (50 * ms) {
+				b.beats()
+			}
+		}
+		b.leads(time.Second, 50*ms, 2)
+	}},
 	{"leader", "retry-late", timers.Exact, 900 * ms, 2 * time.Second, func(b *bench, d time.Duration) {
 		b.wins()
 		b.status[1].LastIndex, b.status[1].Commit = 5, 5
