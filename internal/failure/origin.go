@@ -16,7 +16,8 @@ const (
 	FromReport
 	// FromAbort is a failure after which the simulation cannot continue, such as a panic in the middle of an event.
 	FromAbort
-	// FromTimer is a timer that fires at the wrong time. The run continues, and any harm that follows takes precedence.
+	// FromTimer is a timer that fires at the wrong time, or an activity that fails without a fault. The run continues,
+	// and any harm that follows takes precedence.
 	FromTimer
 	// FromService is a wrong message or result that a Raft has given to its service. The node keeps running.
 	FromService

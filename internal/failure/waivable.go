@@ -28,9 +28,17 @@ var guardsData = []string{
 	"refinement/wrong-log-claimed",
 }
 
+// promptness lists the clauses of progress that Raft does not require: an activity may be slow or fail by design.
+var promptness = []string{
+	"progress/catch-up-keeps-failing", "progress/catch-up-slow", "progress/election-slow",
+	"progress/membership-change-slow", "progress/transfer-fails",
+}
+
 // Waivable reports whether a variant may waive a clause.
 func Waivable(check, code string) bool {
-	return slices.Contains(WaivableChecks, check) && !slices.Contains(guardsData, check+"/"+code)
+	clause := check + "/" + code
+	return slices.Contains(promptness, clause) ||
+		(slices.Contains(WaivableChecks, check) && !slices.Contains(guardsData, clause))
 }
 
 // SafeDesign describes a known safe design that breaks a waivable clause, or returns "". A failure of any other clause

@@ -118,8 +118,8 @@ var conditions = map[string]string{
 
 	"progress/never-worked": "Native programs elected no leader or served no request in the whole run.",
 
-	"progress/catch-up-keeps-failing": "A warning: a follower keeps rejecting the same appends, or gets more snapshots.",
-	"progress/membership-change-slow": "A warning: a repeated change that nothing obstructs takes far too long.",
+	"progress/catch-up-keeps-failing": "A follower keeps rejecting the same appends, or gets more snapshots.",
+	"progress/membership-change-slow": "A repeated change that nothing obstructs takes far too long.",
 
 	"progress/livelock":              "Servers exchange packets in a tight loop, and answer no request.",
 	"progress/node-down":             "A healed node has stopped.",
@@ -129,12 +129,12 @@ var conditions = map[string]string{
 	"progress/not-committed":         "The leader does not commit its log.",
 	"progress/joint-configuration":   "The leader does not leave a joint configuration.",
 	"progress/not-following":         "A node is not in the leader's term, names another leader, or is silent.",
-	"progress/catch-up-slow":         "A warning: a follower that nothing obstructs takes far too long to catch up.",
-	"progress/election-slow":         "A warning: an election that nothing obstructs takes far too long.",
+	"progress/catch-up-slow":         "A follower that nothing obstructs takes far too long to catch up.",
+	"progress/election-slow":         "An election that nothing obstructs takes far too long.",
 	"progress/failovers-slow":        "A warning: a campaign has far more slow failovers than its settings predict.",
 	"progress/split-votes-frequent":  "A warning: a campaign has far more split votes than its settings predict.",
 	"progress/winners-lead-late":     "A warning: in a campaign, the winners of elections are often slow to lead.",
-	"progress/transfer-fails":        "A warning: a leadership transfer that nothing obstructs fails.",
+	"progress/transfer-fails":        "A leadership transfer that nothing obstructs fails.",
 	"progress/follower-rejects":      "On the wire, a follower keeps rejecting appends.",
 	"progress/follower-not-applying": "A follower has the whole log, but does not commit or apply it.",
 	"progress/session-rejected":      "The new client's request for a session is rejected.",

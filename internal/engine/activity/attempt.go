@@ -88,7 +88,7 @@ func (m *Monitor) warn(a *attempt, n name, k *failure.Kind, f failure.Fields) {
 	if m.quiet[n] > 0 {
 		f.OtherText = fmt.Sprintf(" (earlier ones took up to %v)", rounded(m.quiet[n]))
 	}
-	m.cluster.Warn(k, f)
+	m.cluster.Report(k, f)
 }
 
 func rounded(d time.Duration) time.Duration { return max(d.Round(time.Millisecond), time.Millisecond) }

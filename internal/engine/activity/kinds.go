@@ -17,7 +17,7 @@ const (
 		"follower rejects them (§5.3, §7)"
 )
 
-// The warnings.
+// The findings.
 var (
 	CatchUpSlow = define("catch-up-slow", failure.Stall,
 		"the {name} of {node}, which has {last} of the {other_last} entries of leader {peer}, "+unfinished, ruleCatchUp)
@@ -35,7 +35,7 @@ var (
 			"(dissertation §3.10)")
 )
 
-// Defines reports whether a kind is one of this package's warnings.
+// Defines reports whether a kind is one of this package's findings.
 func Defines(k *failure.Kind) bool {
 	return slices.Contains([]*failure.Kind{CatchUpSlow, CatchUpFails, ElectionSlow, ChangeSlow, TransferFails}, k)
 }

@@ -1,8 +1,9 @@
 // Package activity checks that an activity which nothing obstructs succeeds, and promptly: a catch-up, a log repair, a
 // snapshot transfer, a membership change, a leadership transfer or an election.
 //
-// Raft guarantees only that a cluster makes progress in the end, so every finding is a warning. An activity is compared
-// with the earlier ones of its own run, which makes a warning depend on nothing but the scenario and the seed.
+// Raft guarantees only that a cluster makes progress in the end, so a finding fails only the built-in Raft, and is a
+// warning for any other. An activity is compared with the earlier ones of its own run, which makes a finding depend on
+// nothing but the scenario and the seed.
 //
 // A [Monitor] samples the cluster instead of following each event, and is shown only the messages that a healthy
 // cluster rarely sends.
@@ -30,8 +31,8 @@ type Cluster interface {
 	Replicated(leader, follower raftdef.NodeID) (has, due raftdef.Index)
 	// Electable reports whether the nodes are a quorum of voters, by the configuration of each of them.
 	Electable(nodes []raftdef.NodeID) bool
-	// Warn receives a finding.
-	Warn(*failure.Kind, failure.Fields)
+	// Report receives a finding.
+	Report(*failure.Kind, failure.Fields)
 }
 
 // Timing is the subject's time scale.
@@ -45,6 +46,8 @@ type Timing struct {
 	Connects bool
 	// PreVote is set if all nodes use it.
 	PreVote bool
+	// Exact is set for the built-in Raft, which attempts every transfer that it accepts.
+	Exact bool
 }
 
 // Monitor checks the activities of one cluster.

@@ -64,15 +64,15 @@ func (m *Monitor) sampleTransfer() {
 		all.failed, all.lastFailed = all.failed+1, *t
 	}
 	*t = transfer{}
-	// A lone failure has nothing to be compared with.
-	if last := all.lastFailed; last.to != raftdef.None && all.failed+all.succeeded > 1 {
+	// A lone failure of another Raft has nothing to be compared with.
+	if last := all.lastFailed; last.to != raftdef.None && (m.timing.Exact || all.failed+all.succeeded > 1) {
 		all.lastFailed = transfer{}
 		f := failure.Fields{
 			Node: last.from, Peer: last.to, Term: last.term, From: rounded(last.at), To: m.world.Now(),
 			Events: []uint64{last.event}, Count: all.failed, Limit: all.failed + all.succeeded,
 		}
 		f.Text = f.Expand(last.outcome())
-		m.cluster.Warn(TransferFails, f)
+		m.cluster.Report(TransferFails, f)
 	}
 }
 

@@ -26,6 +26,7 @@ func (w *Watch) watchActivities() {
 		SlowDisks: max(c.DiskSync.Max-script.UsualSyncMax, 0),
 		Connects:  caps.Has(capability.Native),
 		PreVote:   w.Scenario.Everywhere(script.HasPreVote) && w.Subject.Has(subject.PreVote),
+		Exact:     w.Promises,
 	})
 }
 
@@ -126,9 +127,14 @@ func sameVoters(a, b *raftdef.Configuration) bool {
 	return slices.EqualFunc(a.Voters, b.Voters, same) && slices.EqualFunc(a.Outgoing, b.Outgoing, same)
 }
 
-func (v activityView) Warn(k *failure.Kind, f failure.Fields) {
-	if !v.w.Subject.Capabilities().Waives(k.Check) {
-		Warn(v.w, k, f)
+// Report fails the built-in Raft, whose policies are known, while it keeps the timeouts on which the limits rest.
+func (v activityView) Report(k *failure.Kind, f failure.Fields) {
+	switch w := v.w; {
+	case w.Subject.Capabilities().Waives(k.Check):
+	case w.Promises && !OtherTimers(w):
+		w.fail(failure.FromTimer, k, f, nil)
+	default:
+		Warn(w, k, f)
 	}
 }
 

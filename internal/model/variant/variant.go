@@ -79,7 +79,7 @@ func validateNames(kind string, names []string) error {
 func validateWaiver(clause string) error {
 	switch check, code, _ := strings.Cut(clause, "/"); {
 	case clause == Budgets, check+"/" == Expectations && code != "":
-	case !slices.Contains(failure.WaivableChecks, check):
+	case !slices.Contains(failure.WaivableChecks, check) && !failure.Waivable(check, code):
 		return fmt.Errorf("it cannot waive %q; Waive takes %s, %sSCENARIO, and clauses of %s",
 			clause, Budgets, Expectations, phrase.And(failure.WaivableChecks))
 	case failure.Lookup(check, code) == nil:

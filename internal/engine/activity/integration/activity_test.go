@@ -7,7 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/variant"
 	"raftsim/internal/selftest/scenariotest"
+	"raftsim/raft"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
@@ -125,6 +129,36 @@ func TestFailedTransfer(t *testing.T) {
 	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "does not win the next term")
 }
 
+func TestFailedActivityFailsTheBuiltInRaft(t *testing.T) {
+	staysPut := brokenFor(time.Hour, ignores(raftdef.MsgTimeoutNow))
+	for id, c := range map[string]struct {
+		timeline string
+		broken   scenarios.Options
+	}{
+		"progress/transfer-fails":         {"  - {at: 4s, transfer: n3}", staysPut},
+		"progress/membership-change-slow": {"  - {at: 2s, join: n4}", scenarios.Options{Boot: bootReluctant}},
+	} {
+		t.Run(id, func(t *testing.T) {
+			s := scenariotest.Parse(t, cluster+c.timeline).Scenario
+			require.Equal(t, id, runEdited(s, c.broken).ID)
+			waived := runEdited(s, c.broken, id)
+			require.Equal(t, scenarios.Pass, waived.Verdict, waived.Line())
+			require.Contains(t, waived.NotJudged, id+": the variant waives it")
+		})
+	}
+}
+
+// runEdited runs broken nodes in place of the built-in Raft. It changes the declaration, so it cannot run in parallel.
+func runEdited(s *script.Scenario, broken scenarios.Options, waive ...string) scenarios.Result {
+	own := raft.Variant()
+	own.Name, own.Waive = "edited", append(own.Waive, waive...)
+	variant.SetBuiltIn(own)
+	defer variant.SetBuiltIn(raft.Variant())
+	var edited verdict.Options
+	verdict.SetBuiltIn(&edited, broken.Boot, nil)
+	return verdict.Scenario("", s, s.Seeds[0].First, edited, nil)
+}
+
 // reluctant ignores membership changes before 7s.
 type reluctant struct{ *node }
 
@@ -135,12 +169,14 @@ func (n reluctant) Reconfigure(c *nodeenv.Change) error {
 	return n.Replica.Reconfigure(c)
 }
 
+func bootReluctant(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+	p, err := scenariotest.Breaking(node{}).Boot(id, env, o)
+	n, _ := p.(*node)
+	return reluctant{n}, err
+}
+
 func TestSlowMembershipChange(t *testing.T) {
-	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
-		p, err := scenariotest.Breaking(node{}).Boot(id, env, o)
-		n, _ := p.(*node)
-		return reluctant{n}, err
-	}}
+	o := scenarios.Options{Boot: bootReluctant}
 	require.Contains(t, requireWarning(t, "membership-change-slow", "  - {at: 2s, join: n4}", o), "n4")
 	requireWarning(t, "", "  - {at: 6s, join: n4}", o)
 	requireWarning(t, "", "  - {at: 2s, join: n4}\n  - {during: 3s..6s, crash: n4}", o)
