@@ -12,7 +12,10 @@ import (
 // elections, which natural timeouts provide too slowly.
 const denseShare = 15
 
-const expiriesName = "fuzz-timeouts"
+// slowShare is the percentage of the other seeds that have a [bottleneck], and waitShare that with [slowTimers].
+const slowShare, waitShare = 25, 10
+
+const expiriesName = script.FuzzTimeouts
 
 var forcedTimeouts = activity{"forced-timeouts", (*tour).dense, (*tour).hasPeers}
 
@@ -27,6 +30,16 @@ func Expiries(seed uint64, u Setup) *script.Scenario {
 	if (t.mustForce() || t.roll("dense").chance(denseShare)) && t.hasPeers() {
 		t.perform(forcedTimeouts)
 		return t.end()
+	}
+	if share := t.roll("pace").below(100); share < slowShare+waitShare {
+		a := bottleneck
+		if share < waitShare {
+			a = slowTimers
+		}
+		if t.allows(a) {
+			t.perform(a)
+			return t.end()
+		}
 	}
 	t.start()
 	// A timer often goes wrong only the second time, so a run repeats a few activities. Later elections can repair a

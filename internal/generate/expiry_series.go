@@ -55,6 +55,7 @@ func (t *tour) takeAway(node script.Selector, n int) {
 // repeatFailovers takes each leader away until it has a successor.
 func (t *tour) repeatFailovers() {
 	patience := seriesPatience * t.round()
+	t.pick(leader)
 	t.rest(0)
 	for n := range seriesLength {
 		t.takeAway(t.choose(leader), n)
@@ -70,6 +71,7 @@ func (t *tour) repeatFailovers() {
 // transfers that nothing obstructs.
 func (t *tour) keepLeader() {
 	length := 3 * t.round()
+	t.pick(leader)
 	t.rest(0)
 	for n := range seriesLength {
 		t.pick(leader)

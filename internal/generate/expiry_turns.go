@@ -17,7 +17,7 @@ import (
 type turn struct {
 	rule       string
 	activities []activity
-	// alone is set for an activity that needs a whole run and a fault-free network.
+	// alone is set if the first activity that applies needs a whole run and a fault-free network.
 	alone bool
 }
 
@@ -39,6 +39,8 @@ var turns = [...]turn{
 	{rule: rule.FreshReads},
 	{rule: "transfers"},
 	{activities: []activity{forcedTimeouts}},
+	{activities: []activity{bottleneck}, alone: true},
+	{activities: []activity{slowTimers, bottleneck}, alone: true},
 }
 
 // Turns is the number of seeds, from 1 on, in which [Expiries] has every activity that the setup allows.
@@ -91,7 +93,6 @@ func inTurn(seed uint64, u Setup) *script.Scenario {
 	case u.inTurn(forcedTimeouts):
 		t.perform(forcedTimeouts)
 	case u.turn.alone:
-		t.pick(leader)
 		t.perform(allowed[0])
 	default:
 		t.performEach(allowed)

@@ -64,6 +64,7 @@ func FollowUp(
 	w := &world{seed: seed, kind: "follow-up " + strconv.Itoa(attempt), s: clone(s)}
 	w.s.About = "Continues a run after the warning " + clue.Code + "."
 	t := tourOf(w, &Setup{Fixed: []string{"cluster", "clients"}, Subject: under, Faults: faults})
+	t.dropDeadlines()
 	t.rewind(clue)
 	suspect := all
 	if clue.Node != raftdef.None {

@@ -2,6 +2,7 @@ package generate_test
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,8 +34,43 @@ func activitiesOf(t *testing.T, generator func(uint64, generate.Setup) *script.S
 func TestExpiriesStartEveryTimedActivity(t *testing.T) {
 	want := "silence lost-election late-vote stale-candidate deposed-leader failover restart stall clock-change " +
 		"heartbeats quorum-check lease transfer append-retry snapshot-retry join removal slow-request forced-timeouts " +
-		"steady-leader failover-series"
+		"steady-leader failover-series bottleneck slow-timers"
 	require.ElementsMatch(t, strings.Fields(want), activitiesOf(t, generate.Expiries, 400))
+}
+
+func TestOnlyTheBuiltInRaftGetsDeadlines(t *testing.T) {
+	base, err := script.Read("base", []byte("{name: base, duration: 1s}"))
+	require.NoError(t, err)
+	for name, c := range map[string]struct {
+		generate.Setup
+		deadlines bool
+	}{
+		"built-in":       {generate.Setup{}, true},
+		"fixed size":     {generate.Setup{Base: base, Fixed: []string{"cluster.nodes"}}, true},
+		"fixed latency":  {generate.Setup{Base: base, Fixed: []string{"network.latency"}}, false},
+		"another Raft":   {generate.Setup{Subject: &subject.Subject{Name: "plain", Lacks: subject.Features()}}, false},
+		"server":         {generate.Setup{Subject: &subject.Subject{Name: "server", Server: true}}, false},
+		"a lying disk":   {generate.Setup{Faults: generate.Selection{Only: subject.AllFaults()}}, false},
+		"without a kill": {generate.Setup{Faults: generate.Selection{Skip: []subject.Fault{subject.FaultCrash}}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := generate.Expiries(generate.Turns, c.Setup)
+			requireRoundTrip(t, s)
+			want := []string{"bottleneck-1"}
+			if c.deadlines {
+				want = []string{"slow-timers-1"}
+			}
+			require.Equal(t, want, script.Activities(s.Timeline))
+			require.Equal(t, c.deadlines, hasDeadlines(s))
+			clue := generate.Clue{At: time.Second}
+			require.False(t, hasDeadlines(generate.FollowUp(s, 1, clue, 0, c.Subject, c.Faults)))
+			require.Equal(t, c.deadlines, hasDeadlines(s), "the follow-up has changed its original")
+		})
+	}
+}
+
+func hasDeadlines(s *script.Scenario) bool {
+	return slices.ContainsFunc(s.Expect, func(e script.Expectation) bool { return e.Subject != "" })
 }
 
 func TestToursFitSubjectsAndSelections(t *testing.T) {

@@ -162,7 +162,8 @@ func (h *Harm) gaps(runs uint64) (gaps Gaps) {
 		reason = "not reached by these seeds, or ruled out"
 		remedy = fmt.Sprintf("seeds 1..%d try every activity that applies", generate.Turns)
 	}
-	ran := func(name string) bool { return slices.Contains(h.Activities, name) }
+	// Slow timers test neither another subject nor the user's settings, so those campaigns lack nothing without them.
+	ran := func(name string) bool { return slices.Contains(h.Activities, name) || name == generate.SlowTimers }
 	missing := slices.DeleteFunc(generate.TimedActivities(), ran)
 	if len(missing) > 0 {
 		gaps = append(gaps, NewGap(AreaGap, "timeout schedules for "+phrase.And(missing), reason, remedy))

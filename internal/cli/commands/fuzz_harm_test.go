@@ -120,7 +120,7 @@ func TestTheHostsDrawIsNoTestOfRandomness(t *testing.T) {
 
 func TestShortCampaignTriesEveryActivity(t *testing.T) {
 	inFolder(t, nil)
-	require.NotContains(t, exits(t, console.ExitPass, "fuzz --strategy timeouts --count 15"), "not tested")
+	require.NotContains(t, exits(t, console.ExitPass, "fuzz --strategy timeouts --count 17"), "not tested")
 	out := exits(t, console.ExitPass, "fuzz --strategy timeouts --count 2")
 	require.Contains(t, out, "timeout schedules for rules/random-timeouts, steady-leader,")
 	require.Contains(t, out, "the length of failovers")
