@@ -40,6 +40,8 @@ import "embed"
 //go:embed simultaneous-timeouts.yaml
 //go:embed slow-disk.yaml
 //go:embed slow-state-machine.yaml
+//go:embed slow-timers-lease.yaml
+//go:embed slow-timers.yaml
 //go:embed started-before-it-joins.yaml
 //go:embed swapped-node.yaml
 //go:embed thin-line.yaml

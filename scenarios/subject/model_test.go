@@ -98,6 +98,7 @@ func TestSkip(t *testing.T) {
 		"leader-failure":     "",
 		"membership-churn":   "small lacks the feature membership, which needs the methods ChangeMembers and Match",
 		"undisturbed-leader": "small lacks the feature pre_vote",
+		"slow-timers":        "its expectations are only for the built-in Raft",
 		"older-disk":         "rollback is outside the fault model of small",
 	} {
 		require.Equal(t, want, load(t, name).Skip(under))

@@ -46,6 +46,8 @@ var proofs = map[string]string{
 	"simultaneous-timeouts":   "timeouts-drawn-alike",
 	"slow-disk":               "leader-counts-itself-early",
 	"slow-state-machine":      "read-before-applied",
+	"slow-timers":             "testdata/learner-waits-for-heartbeat.mutant",
+	"slow-timers-lease":       "../../../scenarios/regressions/lease-read-at-a-follower.mutant",
 	"started-before-it-joins": "stranger-stands-for-election",
 	"swapped-node":            "swap-in-parts",
 	"thin-line":               "window-ignored",

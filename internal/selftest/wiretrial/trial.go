@@ -5,6 +5,7 @@ package wiretrial
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/builtin"
@@ -33,12 +34,12 @@ type Trial struct {
 	Scenarios []*script.Scenario
 }
 
-// BuiltIn returns the built-in scenarios that a correct Raft passes.
+// BuiltIn returns the built-in scenarios that any correct Raft passes.
 func BuiltIn() ([]*script.Scenario, error) {
 	files, err := scenarios.Shipped()
 	var all []*script.Scenario
 	for _, f := range files {
-		if f.Scenario.Violates() == "" {
+		if f.Scenario.Violates() == "" && !strings.HasPrefix(f.Scenario.Name, generate.SlowTimers) {
 			all = append(all, f.Scenario)
 		}
 	}
