@@ -1,13 +1,13 @@
 package fuzz
 
 import (
+	"strings"
 	"sync"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/util/cmdline"
-	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -21,10 +21,14 @@ func (c *Campaign) addHarm(p *Played) {
 		a.Harm = &triage.Harm{Period: generate.TurnPeriod(c.Options.Run.Subject)}
 	}
 	h := a.Harm
-	h.Activities, h.HostDraws = lists.AppendNew(h.Activities, report.Activities...), h.HostDraws || report.HostDraws
+	h.HostDraws = h.HostDraws || report.HostDraws
+	h.Expired.Add(report.Expired)
+	for _, label := range report.Activities {
+		h.AddActivity(strings.TrimRight(label, "-0123456789"))
+	}
 	for i := range p.Result.Rules {
 		if e := &p.Result.Rules[i]; e.Total() > 0 || p.Result.Verdict == scenarios.Violation {
-			h.Activities = lists.AppendNew(h.Activities, generate.RuleActivity(e.Rule))
+			h.AddActivity(generate.RuleActivity(e.Rule))
 		}
 	}
 	if p.Result.Verdict == scenarios.Pass { // the outages of another run may be symptoms of its failure

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"raftsim/internal/engine/outage"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate"
 	"raftsim/internal/util/cmdline"
@@ -23,6 +24,9 @@ const falseWarnings = 1000
 type Harm struct {
 	// Activities names the activities and rules that have run.
 	Activities []string `json:"activities,omitempty"`
+	// Begun counts the activities, and Expired the timers that have run out. Earlier releases have saved neither.
+	Begun   uint64          `json:"begun,omitempty"`
+	Expired timers.Expiries `json:"expired,omitzero"`
 	// Period is the subject's [generate.TurnPeriod].
 	Period uint64 `json:"period"`
 	// HostDraws is set if raftsim has drawn the subject's timeouts.
@@ -42,6 +46,28 @@ type Rate struct {
 	// Severity and Replay describe the worst failed trial.
 	Severity int64           `json:"severity,omitempty"`
 	Replay   cmdline.Command `json:"replay,omitzero"`
+}
+
+// AddActivity counts an activity that has begun.
+func (h *Harm) AddActivity(name string) {
+	h.Activities = lists.AppendNew(h.Activities, name)
+	h.Begun++
+}
+
+// Summary says what the campaign has done to timers, or returns "". h may be nil.
+func (h *Harm) Summary() string {
+	if h == nil || h.Begun == 0 {
+		return ""
+	}
+	ran, e := "ran "+phrase.Grouped(h.Begun)+" activities", h.Expired
+	if h.Begun == 1 {
+		ran = "ran 1 activity"
+	}
+	if e == (timers.Expiries{}) {
+		return ran + "; no timer was seen to expire"
+	}
+	return fmt.Sprintf("%s; timers expired: %s election, %s heartbeat, %s quorum check, %s transfer", ran,
+		phrase.Grouped(e.Election), phrase.Grouped(e.Heartbeat), phrase.Grouped(e.Quorum), phrase.Grouped(e.Transfer))
 }
 
 // AddTrials counts the trials of a run. replay is called if the run becomes an example.
@@ -79,6 +105,8 @@ func (r *Rate) worseThan(other *Rate) bool {
 func (h *Harm) merge(other *Harm) {
 	h.Activities, h.HostDraws = lists.AppendNew(h.Activities, other.Activities...), h.HostDraws || other.HostDraws
 	h.Period = max(h.Period, other.Period)
+	h.Begun += other.Begun
+	h.Expired.Add(other.Expired)
 	for _, more := range other.Rates {
 		r := h.rate(more.Test, more.Circumstance)
 		if more.worseThan(r) {

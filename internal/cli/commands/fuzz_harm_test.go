@@ -126,6 +126,22 @@ func TestShortCampaignTriesEveryActivity(t *testing.T) {
 	require.Contains(t, out, "the length of failovers")
 }
 
+func TestPassSaysWhatItDidToTimers(t *testing.T) {
+	inFolder(t, nil)
+	const command, some = "fuzz --strategy timeouts --seed 1 --count ", `[1-9][\d,]*`
+	summary := regexp.MustCompile(strings.ReplaceAll(
+		`ran N activities; timers expired: N election, N heartbeat, N quorum check, N transfer`, "N", some))
+	whole := summary.FindString(exits(t, console.ExitPass, command+"120"))
+	require.NotEmpty(t, whole)
+
+	exits(t, console.ExitPass, command+"60 --resume r.jsonl")
+	require.Contains(t, exits(t, console.ExitPass, command+"120 --resume r.jsonl"), whole)
+	details := exits(t, console.ExitPass, "merge r.jsonl --details")
+	require.Contains(t, details, whole)
+	require.Regexp(t, `(?s)checked: [^;]*promises`, details)
+	require.NotContains(t, exits(t, console.ExitPass, "fuzz --count 2"), "timers expired")
+}
+
 func TestTimeoutFuzzingKeepsTimeoutsPerNode(t *testing.T) {
 	const file = "name: p\nduration: 8s\ntimeline: [{at: 0s, timeouts: {election: 2s..3s}, on: [n2, n3]}]\n"
 	inFolder(t, map[string]string{"p.yaml": file, "later.yaml": strings.Replace(file, "0s", "1s", 1)})

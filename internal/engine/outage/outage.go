@@ -8,13 +8,15 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/timers"
 	"raftsim/raft/raftdef"
 )
 
 // Report is what one run of a timeout schedule has shown.
 type Report struct {
-	// Activities names the activities that have begun.
+	// Activities has the labels of the activities that have begun.
 	Activities []string
+	Expired    timers.Expiries
 	// Outages are in order of time.
 	Outages []Outage
 	// Leaders counts the leaderships that a quorum has followed.

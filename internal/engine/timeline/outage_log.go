@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/outage"
@@ -33,7 +32,7 @@ type roleInTerm struct {
 }
 
 func newOutageLog(p *Play) *outageLog {
-	if p.Scenario.Origin != "fuzz-timeouts" {
+	if p.Scenario.Origin != script.FuzzTimeouts {
 		return nil
 	}
 	return &outageLog{p: p, seen: make([]roleInTerm, len(p.Watch.Nodes())+1)}
@@ -152,6 +151,7 @@ func EndOutages(p *Play) *outage.Report {
 	l.update(nil)
 	p.outageLog = nil
 	r := &outage.Report{PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, HostDraws: observe.HostDraws(p.Watch)}
+	r.Expired = observe.ExpiredTimers(p.Watch)
 	if !p.Watch.Hidden() {
 		r.Outages, r.Leaders = l.outages, l.leaders
 	}
@@ -162,7 +162,7 @@ func EndOutages(p *Play) *outage.Report {
 	}
 	for _, started := range p.Started() {
 		if label := p.Scenario.Timeline[started.Entry].Activity; label != "" {
-			r.Activities = lists.AppendNew(r.Activities, strings.TrimRight(label, "-0123456789"))
+			r.Activities = lists.AppendNew(r.Activities, label)
 		}
 	}
 	return r

@@ -62,6 +62,9 @@ type Monitor struct {
 	unexplained bool
 	draws       draws
 	record      func(Span)
+	// counts is set by [Monitor.Count].
+	counts  bool
+	expired Expiries
 }
 
 // Node monitors one node.

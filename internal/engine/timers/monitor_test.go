@@ -341,6 +341,19 @@ func TestEachLimit(t *testing.T) {
 	}
 }
 
+func TestExpiredTimersAreCounted(t *testing.T) {
+	b := newBench(t, timers.Exact)
+	b.monitor.Count()
+	b.configure(false, true)
+	b.wins()
+	b.leads(100*ms, 20*ms, 2) // these appends precede the timer
+	b.leads(200*ms, 50*ms, 2)
+	b.Pace(fault.Pace{Change: fault.TransferAccepted, Peer: 2})
+	b.leads(300*ms, 50*ms)
+	b.becomes(raftdef.Follower, 2, 1, raftdef.None)
+	require.Equal(t, timers.Expiries{Election: 1, Heartbeat: 9, Quorum: 1, Transfer: 1}, b.monitor.Expired())
+}
+
 func TestSilenceOnTheWireNeedsAReachablePeer(t *testing.T) {
 	b := newBench(t, timers.Wire)
 	b.accepts()

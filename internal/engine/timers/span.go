@@ -123,6 +123,33 @@ func (m *Monitor) Record(record func(Span)) {
 	}
 }
 
+// Expiries counts the timers that were seen to run out.
+type Expiries struct {
+	Election  uint64 `json:"election,omitempty"`
+	Heartbeat uint64 `json:"heartbeat,omitempty"`
+	Quorum    uint64 `json:"quorum,omitempty"`
+	Transfer  uint64 `json:"transfer,omitempty"`
+}
+
+// Add adds other counts.
+func (e *Expiries) Add(other Expiries) {
+	e.Election += other.Election
+	e.Heartbeat += other.Heartbeat
+	e.Quorum += other.Quorum
+	e.Transfer += other.Transfer
+}
+
+// Count makes [Monitor.Expired] complete, by taking heartbeats off the fast path. Call it before the nodes boot.
+func (m *Monitor) Count() { m.counts = true }
+
+// Expired returns the counts so far. Reports show no timers.
+func (m *Monitor) Expired() Expiries {
+	if m.evidence == Reports {
+		return Expiries{}
+	}
+	return m.expired
+}
+
 // Flush records the election timers that are still running.
 func (m *Monitor) Flush() {
 	for i := range m.nodes {
@@ -150,13 +177,14 @@ func (n *Node) closeElection(how Ending) {
 // recordHeartbeat records a leader's silence toward a peer that has lasted a heartbeat interval.
 func (n *Node) recordHeartbeat(to raftdef.NodeID) {
 	since, interval := Stamp{At: n.peers[to].sent, Cause: SentAppend, Peer: to}, n.settings.Heartbeat
-	if n.m.record == nil || since.At < n.elected.At || n.closedAt == n.m.world.Now() {
+	if (n.m.record == nil && !n.m.counts) || since.At < n.elected.At || n.closedAt == n.m.world.Now() {
 		return
 	}
 	elapsed, _ := n.Elapsed(since.At)
 	delayed := n.m.evidence == Wire && elapsed > interval*3/2 && n.clearSince(to) > since.At
 	if elapsed >= interval-n.limits.lag && !delayed {
 		n.closedAt = n.m.world.Now()
+		n.m.expired.Heartbeat++
 		n.recordSpan(Heartbeat, since, interval, interval, Fired)
 	}
 }

@@ -39,6 +39,9 @@ func (n *Node) endTransfer() {
 	if t := &n.transfer; t.began.Cause != 0 && !t.ended {
 		n.recordSpan(Transfer, t.began, n.settings.ElectionMin, n.settings.ElectionMax, Stopped)
 		t.mayAbort, t.ended = true, true
+		if n.ran(t.began.At) >= n.settings.ElectionMax {
+			n.m.expired.Transfer++
+		}
 	}
 }
 
