@@ -128,6 +128,7 @@ func TestStreamSurvivesLossDuplicationAndReordering(t *testing.T) {
 			return []time.Duration{time.Duration(r.IntN(20e6)), time.Duration(r.IntN(2e9))}[:copies]
 		}
 		client, server := n.connect()
+		client.stack.Lossy = func(netip.Addr) bool { return seed%10 == 0 }
 		var sent, received [2]int
 		var ended [2]bool
 		for !ended[0] || !ended[1] {
