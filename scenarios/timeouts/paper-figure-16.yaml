@@ -3,7 +3,8 @@
 # Source: Raft paper §9.3.
 #
 # The experiment behind Figure 16 of the Raft paper. The leader crashes at a random point of its heartbeat interval, and
-# two of the four followers have shorter logs and cannot win. A round trip plus a disk write takes about 15 ms.
+# two of the four followers have shorter logs and cannot win. The paper's cluster had gigabit Ethernet, so its
+# broadcast time of 15 ms was nearly all disk time. It gives no time for one sync, so the one below is fitted.
 # scenarios/timeouts/README.md compares the failover measurement with the published results.
 #
 # Catches: a node with a shorter log that wins, or that keeps the others from winning.
@@ -18,12 +19,12 @@ cluster:
   heartbeat: 75ms
 
 network:
-  latency: 5ms..9.5ms
+  latency: 100us..300us
 
 clients: {rate: 0/s, mix: {put: 100%}, value_size: 1KiB}
 
 timeline:
-  - {at: 0s, disk: {sync: 100us..1ms}}
+  - {at: 0s, disk: {sync: 1ms..3ms}}
   - {during: 0s..300ms, timeouts: {election: 300ms..600ms}}    # n1 wins, however short the timeouts under test
   - {at: 0s, timeout: n1}
   # n4 and n5 miss one entry. They still receive heartbeats, but n1 never learns that they are behind.
