@@ -23,7 +23,8 @@ const (
 	scratch = "/dev/shm"
 
 	latency, cut, clientTimeout = 10 * time.Millisecond, 4 * time.Second, 500 * time.Millisecond
-	parallelRounds              = 10
+	// parallelRounds is low, because servers that start would delay those that are being measured.
+	parallelRounds = 4
 )
 
 // scenario is the simulation of a round. It takes a duration and a fault.
@@ -133,8 +134,9 @@ func (f fault) measure(n *network, server string) (o outage) {
 	dir := must(os.MkdirTemp(scratch, ""))
 	defer func() { check(os.RemoveAll(dir)) }()
 	var latest atomic.Pointer[election]
+	latest.Store(&election{})
 	for i := range 3 {
-		time.Sleep(rand.N(time.Second)) // machines do not start in step
+		time.Sleep(rand.N(ms(200))) // two ticks, because machines do not start in step
 		args := strings.Fields(fmt.Sprintf(commands[server], i+1, fmt.Sprint(dir, "/", i), port+i, port+3+i,
 			peerLink.address, strings.Join(peers, ",")))
 		node := exec.Command(args[0], args[1:]...)
@@ -156,7 +158,7 @@ func (f fault) measure(n *network, server string) (o outage) {
 	c := newClient(server, n.newLink(latency).address, port)
 	defer c.close()
 	c.write()
-	due := time.Now().Add(2*time.Second + rand.N(time.Second))
+	due := time.Now().Add(time.Second + rand.N(time.Second))
 	time.AfterFunc(time.Until(due), func() {
 		if f.signal != 0 {
 			check(latest.Load().node.Signal(f.signal))
