@@ -166,9 +166,9 @@ func TestPartitionStallsTheStream(t *testing.T) {
 	client.Close()
 	n.run(2 * time.Second)
 	n.delays = healthy
-	n.run(time.Second) // retransmissions happen after about 0.2, 0.6, 1.4 and 3 seconds
+	n.run(time.Second) // retransmissions happen after about 0.2, 0.6, 1.5 and 3.1 seconds
 	assert.Zero(t, server.Available())
-	n.run(100 * time.Millisecond)
+	n.run(200 * time.Millisecond)
 	assert.Equal(t, 6, server.Available())
 	assert.True(t, server.Ready().ReadClosed)
 }
