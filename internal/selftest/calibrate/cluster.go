@@ -34,7 +34,10 @@ duration: %s
 cluster: {nodes: 3, election_timeout: 1s..2s, heartbeat: 100ms, pre_vote: true, check_quorum: true, disk_sync: 100us}
 network: {latency: 10ms}
 clients: {count: 1, rate: 10/s, timeout: 500ms, mix: {put: 100%%}, api: none}
-timeline: [{at: 0s, disk: {unsynced: kept}}, {at: 4s..5s, %s}]
+timeline:
+  - {at: 0s, disk: {unsynced: kept}}
+  - {at: 0s, await: {name: first, event: elected}}
+  - {after: first, delay: 1s..2s, %s}
 expect: [always: safety]
 `
 
@@ -65,9 +68,9 @@ func compareClusters(n *network, rounds int) {
 	fmt.Println("| server | fault | until | real median, p95 | simulated |\n|---|---|---|--:|--:|")
 	for _, server := range []string{"etcd", "raftd"} {
 		for _, f := range []fault{
-			{"frozen leader", "9s", "pause: leader", syscall.SIGSTOP},
-			{"killed leader", "9s", "crash: leader", syscall.SIGKILL},
-			{"healed partition", "14s", fmt.Sprintf("for: %v, partition: [[n1], [n2], [n3]]", cut), 0},
+			{"frozen leader", "8s", "pause: leader", syscall.SIGSTOP},
+			{"killed leader", "8s", "crash: leader", syscall.SIGKILL},
+			{"healed partition", "13s", fmt.Sprintf("for: %v, partition: [[n1], [n2], [n3]]", cut), 0},
 		} {
 			measured := f.summarize(sample(rounds, parallelRounds, func() outage { return f.measure(n, server) }))
 			simulated := f.summarize(f.simulate(server, rounds))
