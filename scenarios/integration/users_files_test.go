@@ -45,9 +45,10 @@ func replayOf(name string) string {
 
 func TestUsersFilesAreFoundAnywhere(t *testing.T) {
 	names := []string{
-		"mine.yaml", "mine.yml", "mine-upper.YAML", "mine/testdata/a/b.yaml", "mine/_c/d.yaml", "mine/.e/.f.yaml",
+		"mine.yaml", "mine.yml", "mine-upper.YAML", "mine/testdata/a/b.yaml", "mine/_c/d.yaml", "mine/e/.f.yaml",
 	}
 	files := map[string]string{"mine/listed.yaml": fails, "mine/.editor.yaml": "tabs: 4\n", "mine/notes.txt": fails}
+	files["mine/.history/old.yaml"] = fails
 	for _, name := range names {
 		files[name] = fails
 	}
@@ -58,6 +59,7 @@ func TestUsersFilesAreFoundAnywhere(t *testing.T) {
 	}
 	require.Equal(t, len(names), strings.Count(out, "replay: "), out)
 	require.NotContains(t, out, "editor")
+	require.Contains(t, out, "old.yaml, which is in a hidden directory")
 }
 
 func TestUsersFilesRunFirst(t *testing.T) {

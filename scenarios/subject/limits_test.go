@@ -36,8 +36,9 @@ func TestWhatACoreCannotDoIsNotJudged(t *testing.T) {
 	const rejoins = "duration: 4s\ncluster: {pre_vote: true}\ntimeline: [{during: 1s..3s, partition: [[follower], rest]}]\nexpect: {during: 2s..4s, terms: == 0}"
 	loud.Lacks = []string{subject.PreVote}
 	r := scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud})
-	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
-	require.Contains(t, r.NotJudged, "counts: it has no pre_vote")
+	require.Equal(t, scenarios.Violation, r.Verdict, "a user's goal holds for the Raft as it is")
+	r = scenariotest.Play(t, rejoins+"\norigin: fuzz", scenarios.Options{Subject: loud})
+	require.Contains(t, r.NotJudged, "counts: it has no pre_vote", r.Line())
 	loud.Lacks = nil
 	require.Equal(t, scenarios.Violation, scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud}).Verdict)
 
