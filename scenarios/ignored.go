@@ -38,8 +38,7 @@ func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.
 	if base := f.around; base != nil {
 		return base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)
 	}
-	warnings = effect.Ignored(under, f.sourcePath(), f.written)
-	return append(warnings, effect.LongHeartbeats(under, f.sourcePath(), f.written, f.Scenario)...), unused
+	return effect.Ignored(under, f.sourcePath(), f.written), unused
 }
 
 // replaceable returns the written keys, without the timeline if a generator that takes the cluster keeps all of it.

@@ -71,9 +71,8 @@ type Subject struct {
 
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool
-	// batches and electionTicks are as in [Stepped].
-	batches       bool
-	electionTicks int
+	// batches is as in [Stepped].
+	batches bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
 	unimplemented func() missingMethods
 	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.

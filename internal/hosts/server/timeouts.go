@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/linux/kernel"
-	"raftsim/internal/model/capability"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 )
@@ -18,11 +17,10 @@ import (
 const minElection = 10 * time.Millisecond
 
 // acceptable adjusts timeouts that servers refuse to start with.
-func (s *server) acceptable(t raftdef.Timeouts) raftdef.Timeouts {
+func acceptable(t raftdef.Timeouts) raftdef.Timeouts {
 	t.ElectionMin = max(t.ElectionMin, minElection)
 	t.ElectionMax = max(t.ElectionMax, t.ElectionMin)
 	t.Heartbeat = min(t.Heartbeat, t.ElectionMin-time.Millisecond)
-	t.Heartbeat = capability.Set{MinHeartbeats: s.file.MinHeartbeats()}.Heartbeat(t.ElectionMin, t.Heartbeat)
 	return t
 }
 
@@ -38,7 +36,7 @@ func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 		n.retiming = true
 		n.stop(false, func([]*native.ExitError) {
 			n.retiming = false
-			n.startOutOfStep(0)
+			n.scheduleStart()
 		})
 	}
 }

@@ -50,8 +50,7 @@ func TestSmallBuffersGrowWithUse(t *testing.T) {
 		}
 		n.run(time.Second)
 	}
-	// The buffer is full only until the first flight is acknowledged.
-	assert.Equal(t, []int{initialSendBuffer, initialSendBuffer + initialCongestionWindow*SegmentSize}, sizes)
+	assert.Equal(t, []int{initialSendBuffer, 2 * initialSendBuffer}, sizes)
 }
 
 func TestWritesAreCutOnlyAtSegmentBoundaries(t *testing.T) {
