@@ -142,7 +142,9 @@ func TestOperator(t *testing.T) {
 	t.Run("rot", func(t *testing.T) {
 		timeline := []string{`{at: 2s, disk: {rot: "log-*"}, on: n2}`, "{during: 2s..2500ms, stop: n2}"}
 		r, log := operate(t, correct, timeline...)
-		requireExercised(t, r)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, []string{"replicas on n2: it has halted or refused to boot"}, r.NotExercised)
+		require.Contains(t, r.Checked, script.ReplicasAgree)
 		require.Contains(t, log, "the journal is corrupt")
 		require.Contains(t, r.Exemptions, "damaged-files")
 
