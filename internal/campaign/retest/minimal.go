@@ -90,7 +90,8 @@ func (t *trial) noteEarlyEnd(r *scenarios.Result) {
 	}
 	const remedy = "; if the failure needed that, retest its original scenario"
 	continues := len(r.Rules) > 0 || r.Interruption != nil || r.AuditAt > 0 // these tests follow the duration
-	if leaderless(r) || !continues && r.Measurements.FirstLeader-r.Measurements.ReadyAt > t.file.Scenario.Duration {
+	ledLate := r.Measurements.FirstLeader-r.Measurements.ReadyAt > t.file.Scenario.Duration
+	if leaderless(r) || (!continues && ledLate) {
 		t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs end before a leader is elected"+remedy)
 	}
 	for _, kind := range unfinishedChanges(r) {

@@ -39,7 +39,7 @@ func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	n.shipping = now
 	begun, needed := was.index, n.Seen.LastIndex < was.base
 	was.index, was.base = now.index, now.base
-	if now == was && needed && !n.Wiped && !n.PutBack { // who has another disk starts anew
+	if now == was && needed && !n.Wiped && !n.PutBack { // a node with another disk needs a new transfer
 		p.w.Fail(snapshotAbandoned, failure.Fields{Node: from.ID, Peer: to, Index: now.index, OtherIndex: begun})
 	}
 }
