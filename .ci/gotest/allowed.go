@@ -18,6 +18,10 @@ func allowed(root bool) []allowance {
 			"the scenario needs a feature or a fault that etcd's Raft does not support",
 		},
 		{
+			`/subjects/etcd TestShipped/.*/slow-timers`, `only for the built-in Raft`,
+			"Raft permits an activity to wait for a heartbeat",
+		},
+		{
 			`/subjects/etcd TestShipped/.*/messages-that-overtake-each-other$`, `can take minutes`,
 			"TestReorderedAppendsAreAmplified runs the scenario instead",
 		},
