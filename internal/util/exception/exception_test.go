@@ -50,6 +50,7 @@ func TestOnlyUncaughtExceptionsAreFound(t *testing.T) {
 	for _, c := range [][2]string{
 		{thread + pythonTrace, keyError},
 		{thread + pythonTrace + other, keyError},
+		{thread + other + strings.TrimPrefix(pythonTrace, pythonHeader+"\n"), keyError},
 		{thread + strings.Replace(pythonTrace, "KeyError", "^^^^\nself.run()\nKeyError", 1), keyError},
 		{thread + other + "During handling of the above exception, another exception occurred:\n" + pythonTrace, keyError},
 		{"ERROR:asyncio:Task exception was never retrieved\nfuture: <Task finished>\n" + pythonTrace, keyError},

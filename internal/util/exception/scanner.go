@@ -64,6 +64,8 @@ func (t *Trace) add(line string) bool {
 		return false
 	case indented(line):
 		t.framed = true
+		// Two threads may print their traces at once, so more frames can follow a message.
+		t.awaitsMessage = t.awaitsMessage || pythonFrame.MatchString(line)
 	case line == pythonHeader && (!t.framed || t.awaitsMessage),
 		strings.HasPrefix(line, "During handling of the above"), strings.HasPrefix(line, "The above exception was"):
 		t.awaitsMessage = true
