@@ -87,7 +87,7 @@ func (u *TrialCluster) Separation(serves, stuck bool) *Separation {
 		})
 	}
 	for _, id := range missing {
-		s.Asked = s.Asked || f.nodes[id].asked != raftdef.None || len(u.cluster.nodes[id].machine.Kernel.Refused()) > 0
+		s.Asked = s.Asked || f.nodes[id].asked != raftdef.None || u.refusedElsewhere(u.cluster.nodes[id].main)
 	}
 	for _, h := range u.hosts() {
 		needed := h.awaited(serverfile.Started) || h.awaited(serverfile.Healthy) || h.awaited(serverfile.Completed)
@@ -96,6 +96,14 @@ func (u *TrialCluster) Separation(serves, stuck bool) *Separation {
 		}
 	}
 	return s
+}
+
+// refusedElsewhere reports whether a host was refused at a port other than its own. raftsim's client connects from the
+// node's host, and may do so before the server listens.
+func (u *TrialCluster) refusedElsewhere(h *host) bool {
+	return slices.ContainsFunc(h.machine.Kernel.Refused(), func(a netip.AddrPort) bool {
+		return cmp.Or(u.hostAt(a.Addr()), h) != h || !slices.Contains(h.machine.Kernel.Listening(), a.Port())
+	})
 }
 
 // RecordFormation records how a cluster has formed whose client first worked at servedAt. If it has to be formed in
