@@ -38,7 +38,8 @@ func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.
 	if base := f.around; base != nil {
 		return base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)
 	}
-	return effect.Ignored(under, f.sourcePath(), f.written), unused
+	warnings = effect.Ignored(under, f.sourcePath(), f.written)
+	return append(warnings, effect.LongHeartbeats(under, f.sourcePath(), f.written, f.Scenario)...), unused
 }
 
 // replaceable returns the written keys, without the timeline if a generator that takes the cluster keeps all of it.

@@ -71,3 +71,6 @@ func (w *World) Link(from, to raftdef.NodeID) Link {
 	}
 	return Link{}
 }
+
+// ClientLink returns the settings of the links of clients that are not placed.
+func (w *World) ClientLink() Link { return w.net.clientSettings.spec }

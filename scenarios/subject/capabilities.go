@@ -31,6 +31,7 @@ func (s *Subject) Capabilities() capability.Set {
 	case s.stepped:
 		c.Have, c.Hints = c.Have|capability.StateMachine, steppedHints
 		c.BlockingBoot, c.Unbatched = s.blockingBoot, !s.batches
+		c.ElectionTicks = s.electionTicks
 	}
 	if s.Boot != nil { // whatever was declared, the nodes are not the built-in Raft's
 		c.Have &^= capability.Internals | capability.Reference

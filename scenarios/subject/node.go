@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
@@ -127,7 +128,7 @@ func newNode(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options, electionTick
 	n.host = Host{node: n, Options: o, ElectionTicks: electionTicks}
 	n.host.Founders = slices.Clone(o.Founders) // the core may update its members in place
 	n.host.MaxInflight = cmp.Or(o.MaxInflight, 512)
-	n.host.HeartbeatTicks = max(1, min(electionTicks-1, int((o.Timeouts.Heartbeat+n.tick/2)/max(n.tick, 1))))
+	n.host.HeartbeatTicks = capability.HeartbeatTicks(electionTicks, n.tick, o.Timeouts.Heartbeat)
 	return n
 }
 
@@ -203,9 +204,13 @@ func (n *node) start(s stepper, core any) {
 	n.show(o)
 	n.news = Anything
 	n.startBatching()
-	// Nodes do not tick in step, or they would stand for election in step.
-	n.env.SetTimer(timerTick, n.env.Now()+n.tick-time.Duration(n.env.Draw("tick", uint64(max(n.tick, 1)))))
+	n.startTicks()
 	n.act()
+}
+
+// startTicks gives the ticks a random phase. Nodes that tick in step would often campaign at the same instant.
+func (n *node) startTicks() {
+	n.env.SetTimer(timerTick, n.env.Now()+n.tick-time.Duration(n.env.Draw("tick", uint64(max(n.tick, 1)))))
 }
 
 // Timer implements [nodeenv.Process].
@@ -280,7 +285,7 @@ func (n *node) refused(from raftdef.NodeID, what string, err error) {
 func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 	if t.ElectionMin > 0 {
 		n.tick = t.ElectionMin / time.Duration(n.host.ElectionTicks)
-		n.env.SetTimer(timerTick, n.env.Now()+n.tick)
+		n.startTicks()
 	}
 }
 

@@ -71,8 +71,9 @@ type Subject struct {
 
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool
-	// batches is as in [Stepped].
-	batches bool
+	// batches and electionTicks are as in [Stepped].
+	batches       bool
+	electionTicks int
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
 	unimplemented func() missingMethods
 	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.

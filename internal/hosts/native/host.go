@@ -102,7 +102,7 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
 		Consulted: programs.consult, Busy: h.busy, Unrecognized: h.Warn, Observer: h.observer(),
-		LocksMissed: func(err error) { h.simulation.locksMissed = err },
+		LocksMissed: func(err error) { h.simulation.locksMissed = err }, Lossy: h.lossy,
 	}
 	h.Title, h.meter = cmp.Or(h.Title, h.String()), programs.Meter
 	env := kernelEnv{h.Env, h}

@@ -39,14 +39,31 @@ func NodeAt(addr netip.Addr) raftdef.NodeID {
 	return raftdef.None
 }
 
-// send routes a packet for another host.
-func (h *Host) send(p *kernel.Packet) {
-	addr, locate := p.To.Addr(), h.Locate
+// locate returns the node that has an address, or [raftdef.None].
+func (h *Host) locate(addr netip.Addr) raftdef.NodeID {
+	locate := h.Locate
 	if locate == nil {
 		locate = NodeAt
 	}
-	switch to := locate(addr); {
-	case to == raftdef.None || int(to) > h.Env.World().Nodes():
+	if id := locate(addr); int(id) <= h.Env.World().Nodes() {
+		return id
+	}
+	return raftdef.None
+}
+
+// lossy reports whether the link to an address loses packets, whatever their size and messages.
+func (h *Host) lossy(addr netip.Addr) bool {
+	w, to := h.Env.World(), h.locate(addr)
+	if h.IsService() || to == raftdef.None {
+		return w.ClientLink().Loss > 0
+	}
+	return w.Link(h.ID, to).Loss > 0
+}
+
+// send routes a packet for another host.
+func (h *Host) send(p *kernel.Packet) {
+	switch to := h.locate(p.To.Addr()); {
+	case to == raftdef.None:
 		h.sendToService(p)
 	case to == h.ID:
 		h.group.post(p)

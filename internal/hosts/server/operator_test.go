@@ -273,17 +273,18 @@ expect: [{history: linearizable}, {replicas: identical}]
 	requireExercised(t, r)
 }
 
-// NATS has no stream, and so no digest, before the rule's first write.
+// NATS has no stream, and so no digest, before the rule's first write. The rule must be one that NATS passes with any
+// seed: before 2.11, a deposed leader may send entries in its successor's term, which other rules find.
 func TestReplicasAreComparedAfterARule(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	r := scenariotest.Play(t, `
-origin: rules/heartbeats
+origin: rules/random-timeouts
 duration: 20s
 cluster: {nodes: 3}
 clients: {count: 0, timeout: 18s}
-expect: [{replicas: identical}, {rule: heartbeats}]
+expect: [{replicas: identical}, {rule: random-timeouts}]
 `, open(t, "nats"))
 	require.Empty(t, r.Property, r.Line())
 	require.Contains(t, r.Checked, "replicas-identical")

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/model/capability"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 )
@@ -17,10 +18,11 @@ import (
 const minElection = 10 * time.Millisecond
 
 // acceptable adjusts timeouts that servers refuse to start with.
-func acceptable(t raftdef.Timeouts) raftdef.Timeouts {
+func (s *server) acceptable(t raftdef.Timeouts) raftdef.Timeouts {
 	t.ElectionMin = max(t.ElectionMin, minElection)
 	t.ElectionMax = max(t.ElectionMax, t.ElectionMin)
 	t.Heartbeat = min(t.Heartbeat, t.ElectionMin-time.Millisecond)
+	t.Heartbeat = capability.Set{MinHeartbeats: s.file.MinHeartbeats()}.Heartbeat(t.ElectionMin, t.Heartbeat)
 	return t
 }
 
@@ -36,7 +38,7 @@ func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 		n.retiming = true
 		n.stop(false, func([]*native.ExitError) {
 			n.retiming = false
-			n.scheduleStart()
+			n.startOutOfStep(0)
 		})
 	}
 }

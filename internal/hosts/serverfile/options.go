@@ -37,3 +37,13 @@ func (f *File) Options() capability.Options {
 	}
 	return options
 }
+
+// MinHeartbeats returns how many heartbeat intervals must fit into the server's election timeout, or 0 if there is no
+// such limit. etcd refuses to start with fewer than five.
+func (f *File) MinHeartbeats() int {
+	isEtcdFlag := func(t Template) bool { return t.Text == "--heartbeat-interval={heartbeat_ms}" }
+	if f.Client.Etcd != nil && slices.ContainsFunc(f.launchTemplates(), isEtcdFlag) {
+		return 5
+	}
+	return 0
+}

@@ -74,7 +74,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.net.SetTap(config.Tap)
 	h.net.SetFullTap(config.FullTap)
 	h.net.Forward, h.net.Redirect, h.net.ExtraAddrs = config.Forward, config.Redirect, config.ExtraAddrs
-	h.net.LossResets = config.LossResets
+	h.net.LossResets, h.net.Lossy = config.LossResets, config.Lossy
 	if err := h.mountAll(); err != nil {
 		return nil, err
 	}

@@ -157,14 +157,15 @@ func (s *inetSocket) defaultOption(option socketOption) int {
 	return 0
 }
 
-// tcpInfo fills in the state, the round-trip time and the segment counts. The model has no congestion window.
+// tcpInfo fills in the state, the round-trip time and the segment counts.
 func (s *inetSocket) tcpInfo() *unix.TCPInfo {
 	const size = netstack.SegmentSize
 	c := s.Info()
 	info := &unix.TCPInfo{
-		State: unix.BPF_TCP_CLOSE, Snd_mss: size, Rcv_mss: size, Advmss: size, Pmtu: interfaceMTU, Snd_cwnd: 10,
-		Unacked: uint32((c.Unacknowledged + size - 1) / size),
-		Rtt:     uint32(c.RTT.Microseconds()), Rttvar: uint32(c.RTTVariance.Microseconds()),
+		State: unix.BPF_TCP_CLOSE, Snd_mss: size, Rcv_mss: size, Advmss: size, Pmtu: interfaceMTU,
+		Snd_cwnd: uint32(c.Window),
+		Unacked:  uint32((c.Unacknowledged + size - 1) / size),
+		Rtt:      uint32(c.RTT.Microseconds()), Rttvar: uint32(c.RTTVariance.Microseconds()),
 	}
 	switch {
 	case s.Listening():

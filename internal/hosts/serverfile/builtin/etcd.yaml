@@ -10,7 +10,7 @@ command:
   - --advertise-client-urls=http://{ip}:2379
   - --initial-cluster={peers}
   - --election-timeout={election_ms}
-  - --heartbeat-interval={election_ms/5}   # the longest interval that etcd accepts
+  - --heartbeat-interval={heartbeat_ms}    # raftsim keeps it within etcd's limit, a fifth of the election timeout
   - --pre-vote={pre_vote}
   - --snapshot-count={snapshot_every}
   - --strict-reconfig-check=false          # otherwise members change only after 5s without a fault

@@ -94,13 +94,15 @@ type Info struct {
 	// Unacknowledged counts the written bytes, and the FIN, that the peer has not acknowledged.
 	Unacknowledged   int64
 	RTT, RTTVariance time.Duration
+	// Window is the congestion window in segments.
+	Window int
 }
 
 // Info returns the state of the connection.
 func (s *Socket) Info() Info {
 	info := Info{
 		Connecting: s.state == synSent, Established: s.Connected(), FINSent: s.finSent, FINReceived: s.finReceived,
-		RTT: s.rtt, RTTVariance: s.rttVariance,
+		RTT: s.rtt, RTTVariance: s.rttVariance, Window: cmp.Or(s.congestion.window, initialCongestionWindow),
 	}
 	if info.Established {
 		info.Unacknowledged = max(int64(s.out.Len()), s.sent-s.acked)

@@ -50,7 +50,8 @@ func TestSmallBuffersGrowWithUse(t *testing.T) {
 		}
 		n.run(time.Second)
 	}
-	assert.Equal(t, []int{initialSendBuffer, 2 * initialSendBuffer}, sizes)
+	// The buffer is full only until the first flight is acknowledged.
+	assert.Equal(t, []int{initialSendBuffer, initialSendBuffer + initialCongestionWindow*SegmentSize}, sizes)
 }
 
 func TestWritesAreCutOnlyAtSegmentBoundaries(t *testing.T) {

@@ -1,7 +1,8 @@
 // Package netstack models one host's TCP and UDP in virtual time, over a network that may lose, delay, duplicate and
 // reorder packets. No call blocks. Errors are [syscall.Errno] values, as Linux returns them.
 //
-// TCP has Linux's retransmission, keepalive and connection timeouts, and flow control. It has no congestion control.
+// TCP has Linux's retransmission, keepalive and connection timeouts, and flow control. Connections between hosts
+// also have congestion control and tail loss probes, unless the stack has LossResets.
 // The seed decides about Nagle's algorithm, buffer sizes and segment boundaries.
 package netstack
 
@@ -56,6 +57,8 @@ type Stack struct {
 	// LossResets makes a loss final: a retransmission resets its connection unless the original has arrived. It follows
 	// just after the acknowledgement was due, so a call fails soon on a lossy link, and hangs while its link is cut.
 	LossResets bool
+	// Lossy, if set, reports whether the link to an address loses packets at random now.
+	Lossy func(netip.Addr) bool
 
 	traits traits
 	env    Env

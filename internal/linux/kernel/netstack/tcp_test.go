@@ -128,6 +128,7 @@ func TestStreamSurvivesLossDuplicationAndReordering(t *testing.T) {
 			return []time.Duration{time.Duration(r.IntN(20e6)), time.Duration(r.IntN(2e9))}[:copies]
 		}
 		client, server := n.connect()
+		client.stack.Lossy = func(netip.Addr) bool { return seed%10 == 0 }
 		var sent, received [2]int
 		var ended [2]bool
 		for !ended[0] || !ended[1] {
@@ -165,9 +166,9 @@ func TestPartitionStallsTheStream(t *testing.T) {
 	client.Close()
 	n.run(2 * time.Second)
 	n.delays = healthy
-	n.run(time.Second) // retransmissions happen after about 0.2, 0.6, 1.4 and 3 seconds
+	n.run(time.Second) // retransmissions happen after about 0.2, 0.6, 1.5 and 3.1 seconds
 	assert.Zero(t, server.Available())
-	n.run(100 * time.Millisecond)
+	n.run(200 * time.Millisecond)
 	assert.Equal(t, 6, server.Available())
 	assert.True(t, server.Ready().ReadClosed)
 }
