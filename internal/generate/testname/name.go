@@ -83,7 +83,7 @@ func (n Name) String() string {
 		text = fmt.Sprintf("seed-%d:%s", *n.Pin, text)
 	}
 	for _, s := range n.Settings {
-		text += "@" + s.String()
+		text += "@" + strings.ReplaceAll(s.String(), "@", "@@")
 	}
 	text += n.Shape.Suffix() + n.Faults.Suffix()
 	if n.Knobs != nil {
@@ -134,8 +134,9 @@ func (n Name) SetsExpectations() bool {
 }
 
 var (
-	pinned       = regexp.MustCompile(`^seed-(\d+):(.+)$`)
-	settingStart = regexp.MustCompile(`@([\w.\[\]-]+)=`)
+	pinned = regexp.MustCompile(`^seed-(\d+):(.+)$`)
+	// settingStart also matches "@@", which stands for an @ in a value, so that its second half starts no setting.
+	settingStart = regexp.MustCompile(`@@|@[\w.\[\]-]+=`)
 )
 
 func (n *Name) cutPin() error {
@@ -190,10 +191,12 @@ func (n *Name) cutVary() error {
 }
 
 func (n *Name) cutSettings() error {
-	parts := settingStart.Split(n.Source, -1)
-	for i, match := range settingStart.FindAllStringSubmatch(n.Source, -1) {
-		n.Settings = append(n.Settings, script.Setting{Key: match[1], Value: parts[i+1]})
+	for _, match := range slices.Backward(settingStart.FindAllStringIndex(n.Source, -1)) {
+		if key, isSetting := strings.CutSuffix(n.Source[match[0]+1:match[1]], "="); isSetting {
+			value := strings.ReplaceAll(n.Source[match[1]:], "@@", "@")
+			n.Settings = slices.Insert(n.Settings, 0, script.Setting{Key: key, Value: value})
+			n.Source = n.Source[:match[0]]
+		}
 	}
-	n.Source = parts[0]
 	return nil
 }

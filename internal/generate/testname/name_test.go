@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/model/script"
 )
 
 func TestRoundTrip(t *testing.T) {
@@ -21,6 +23,14 @@ func TestRoundTrip(t *testing.T) {
 		require.Equal(t, text, n.String())
 	}
 	require.Equal(t, "fuzz:skip=crash:knobs=batch=1", Of("fuzz:knobs=batch=1:skip=crash").String())
+}
+
+func TestValueMayLookLikeASetting(t *testing.T) {
+	for _, value := range []string{"a@b=c", "a@", "@@b=", "me@example.org"} {
+		n := Name{Source: "my@@.yaml", Settings: []script.Setting{{Key: "about", Value: value}, {Key: "name", Value: "x"}}}
+		require.Equal(t, n, Of(n.String()), value)
+	}
+	require.Equal(t, "me@example.org", Of("my.yaml@about=me@example.org").Settings[0].Value)
 }
 
 func TestInvalidModifiers(t *testing.T) {
