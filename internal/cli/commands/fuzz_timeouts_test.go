@@ -67,14 +67,14 @@ func TestTimeoutFuzzingReportsItsWorstOutage(t *testing.T) {
 	require.Equal(t, console.ExitPass, raftsim(t, strings.Fields(found[1])...).code)
 }
 
-func TestUnusedKeysAreWarningsAndGapsInJSON(t *testing.T) {
+func TestUnusedKeysAreGapsInJSON(t *testing.T) {
 	inFolder(t, map[string]string{"slow.yaml": slowCluster})
 	const want = "slow.yaml:5: timeline is not used"
 	for _, verb := range []string{"run", "replay"} {
 		var record struct{ Warnings, Gaps json.RawMessage }
 		got := raftsim(t, verb, "fuzz-timeouts-on:slow.yaml", "--seed", "20", "--json")
 		require.NoError(t, json.Unmarshal([]byte(got.out), &record))
-		require.Equal(t, 1, strings.Count(string(record.Warnings), want), got.out)
+		require.NotContains(t, string(record.Warnings), want)
 		require.Contains(t, string(record.Gaps), want)
 	}
 }
