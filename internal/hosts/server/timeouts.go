@@ -38,7 +38,7 @@ func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 		n.retiming = true
 		n.stop(false, func([]*native.ExitError) {
 			n.retiming = false
-			n.startOutOfStep(0)
+			n.scheduleStart(0, n.phaseRange())
 		})
 	}
 }
