@@ -77,12 +77,19 @@ cluster: {nodes: 5}
 timeline: [{during: 0s..4s, partition: [[n1, n2], [n3, n4]]}]
 `
 		o := open(t, file(electorFile), "-bug=minority")
-		first := scenariotest.Play(t, twoBugs, o)
-		require.Empty(t, first.Others)
-		o.Continue = []string{first.ID}
-		r := scenariotest.Play(t, twoBugs, o)
-		require.Equal(t, first.Event, r.Event)
-		require.Len(t, r.Others, 1)
-		require.Equal(t, "election-safety/two-leaders", r.Others[0].ID)
+		f := scenariotest.Parse(t, twoBugs)
+		// Both pairs elect a leader, but not always in the same term.
+		for seed := uint64(1); seed <= 10; seed++ {
+			first := f.Run(seed, o)
+			require.Empty(t, first.Others)
+			r := f.Run(seed, scenarios.Options{Subject: o.Subject, Continue: []string{first.ID}})
+			require.Equal(t, first.Event, r.Event)
+			if len(r.Others) > 0 {
+				require.Len(t, r.Others, 1)
+				require.Equal(t, "election-safety/two-leaders", r.Others[0].ID)
+				return
+			}
+		}
+		t.Fatal("no seed has shown the second violation")
 	})
 }
