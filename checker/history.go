@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"iter"
+	"slices"
 	"time"
 
 	"raftsim/raft/kv"
@@ -125,11 +127,18 @@ func (h *History) SetOrder(handle int, index uint64) {
 
 // Operations returns a copy of the operations in the order recorded, excluding discarded ones.
 func (h *History) Operations() []Operation {
-	out := make([]Operation, 0, h.records.count)
-	for _, r := range h.records.kept() {
-		out = append(out, r.Operation)
+	return slices.AppendSeq(make([]Operation, 0, h.records.count), h.All())
+}
+
+// All yields the operations of [History.Operations] without copying the history.
+func (h *History) All() iter.Seq[Operation] {
+	return func(yield func(Operation) bool) {
+		for _, r := range h.records.kept() {
+			if !yield(r.Operation) {
+				return
+			}
+		}
 	}
-	return out
 }
 
 // Len returns the number of operations, excluding discarded ones, and how many of them have an unknown outcome.

@@ -115,8 +115,10 @@ func etcdHistory(ops []*etcdOperation, watches []*etcdWatch) *History {
 			ignored.add("the field "+name, o.line)
 		}
 		if o.succeeded() {
-			h.Completed++
-		} else if !o.unknown() {
+			continue
+		}
+		h.failedWrite = h.failedWrite || o.Input.Txn != nil
+		if !o.unknown() {
 			unchecked++
 		}
 	}

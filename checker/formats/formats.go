@@ -143,8 +143,7 @@ func readOwn(r *source) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	operations, unknown := h.Len()
-	return &History{History: h, Completed: operations - unknown}, nil
+	return &History{History: h}, nil
 }
 
 func jepsen(name string, d dialect) format {

@@ -18,8 +18,6 @@ type History struct {
 	Initial *string
 	// Recorded reports whether the history was recorded by a tool other than raftsim.
 	Recorded bool
-	// Completed is the number of operations that succeeded. If it is 0, a pass means nothing.
-	Completed int
 	// Notes describes the parts of the input that are not checked.
 	Notes []string
 	// Watches is the number of watches in an etcd report, and Watch is the first violation among them, or nil.
@@ -27,6 +25,8 @@ type History struct {
 	Watches int
 	Watch   *WatchViolation
 
+	// failedWrite is set if the reader may have left out a write that did not succeed.
+	failedWrite bool
 	// codec is set for Jepsen's formats.
 	codec *codec
 	// byRevision is an etcd report with revisions in place of times. It must be linearizable too.

@@ -15,7 +15,7 @@ func summary(text string, initial ...string) string {
 	if err != nil {
 		return err.Error()
 	}
-	if h.Completed == 0 {
+	if operations, unknown := h.Len(); operations == unknown {
 		return "empty"
 	}
 	if initial != nil {

@@ -80,7 +80,8 @@ func TestJepsenEventsMayHaveInputAndOutput(t *testing.T) {
 	h, err := formats.Read(strings.NewReader(`{"input":1,"process":0,"type":"invoke","f":"write","value":1}
 {"output":1,"process":0,"type":"ok","f":"write","value":1}`))
 	require.NoError(t, err)
-	require.Equal(t, 1, h.Completed)
+	require.Len(t, h.Operations(), 1)
+	require.False(t, h.Operations()[0].Unknown)
 }
 
 func TestPorcupineGetNeedsAnOutput(t *testing.T) {

@@ -153,9 +153,9 @@ testdata/malformed.jsonl: line 5: not JSON: unterminated object
 	}
 	got = raftsim(t, "check", "empty.jsonl")
 	require.Equal(t, 4, got.code)
-	require.Contains(t, got.err, "empty.jsonl has no operation that completed successfully")
-	require.Equal(t, "empty.jsonl  nothing was checked\n  0 operations, 0 with unknown outcome; tier witness, 0 steps\n", got.out)
-	require.Contains(t, raftsim(t, "check", "empty.jsonl", "--json").out, `"detail":"nothing was checked"`)
+	const why = "nothing was checked: no operation succeeded"
+	require.Equal(t, "empty.jsonl  "+why+"\n  0 operations, 0 with unknown outcome; tier witness, 0 steps\n", got.out)
+	require.Contains(t, raftsim(t, "check", "empty.jsonl", "--json").out, `"detail":"`+why+`"`)
 }
 
 // Several histories are judged one by one, those of a folder as well, and the exit code is that of the worst.
@@ -227,6 +227,17 @@ func TestCheckDoesNotPassWhatItDidNotCheck(t *testing.T) {
 	require.Equal(t, 4, got.code)
 	require.Contains(t, got.out, `"verdict":"pass"`)
 	require.Contains(t, got.out, `"verdict":"empty"`)
+
+	const written, refused = "[0 :invoke :write 1] [0 :ok :write 1]", "[0 :invoke :write 1] [0 :fail :write 1]"
+	for history, want := range map[string]said{
+		written: {code: 4, out: "no read succeeded"},
+		refused + "[1 :invoke :read] [1 :ok :read nil]": {code: 4, out: "no write succeeded"},
+		refused + "[1 :invoke :read] [1 :ok :read 1]":   {code: 1, out: "violation"},
+	} {
+		got := raftsimReading(t, history, "check", "-")
+		require.Equal(t, want.code, got.code, history)
+		require.Contains(t, got.out, want.out)
+	}
 }
 
 func TestCheckReportsAWatchThatGoesBack(t *testing.T) {
