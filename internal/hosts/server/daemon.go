@@ -32,6 +32,8 @@ type daemon struct {
 	backoff  time.Duration
 	// failedStarts counts the latest exits for which no fault in the cluster can account.
 	failedStarts int
+	// startCrashes lists the command lines and messages that [daemon.recordStartCrash] has seen in this process.
+	startCrashes []string
 }
 
 func (h *host) addDaemons() {
@@ -148,12 +150,13 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		}
 	}
 	stdout, stderr := &native.Lines{Each: h.scanning(line)}, &native.Lines{Each: h.scanning(line)}
-	var serverFailed func(kernel.Exit, []byte, bool) bool
+	var childFailed func(kernel.ChildFailure) bool
 	exitOutput := output
 	if main && h.node != nil && !h.server.surveying {
-		serverFailed = func(exit kernel.Exit, written []byte, terminated bool) bool {
-			err := &native.ExitError{Exit: exit, Output: native.TailOf(written)}
-			if !d.endsWithChild(err, terminated) {
+		d.startCrashes = nil
+		childFailed = func(child kernel.ChildFailure) bool {
+			err := &native.ExitError{Program: "a child process", Exit: child.Exit, Output: native.TailOf(child.Output)}
+			if !d.endsWithChild(child, err) {
 				return false
 			}
 			exitOutput = err.Output
@@ -163,7 +166,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 	d.startedAt = h.env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
 		// A console loop would spin at the end of its input, so standard input stays open.
-		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add, Observed: true, ServerFailed: serverFailed,
+		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add, Observed: true, ChildFailed: childFailed,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()

@@ -99,6 +99,8 @@ func TestHosts(t *testing.T) {
 		"depends_on orders the first start":            testStartOrder,
 		"a restart policy covers only failed starts":   testRestartPolicy,
 		"a supervisor hides no failure of its server":  testSupervisor,
+		"a master may replace its worker":              testReplacedWorker,
+		"a loop hides no panic in recovery":            testPanicBeforeListening,
 		"a script's child ends with the script":        testOrphans,
 		"every node can have its own command and port": testFixedSize,
 		"a failed start-up says what to do":            testStartupMessages,
@@ -280,9 +282,7 @@ func testRestartPolicy(t *testing.T, file func(string) string) {
 func testSupervisor(t *testing.T, file func(string) string) {
 	const serve = "/app/agent serve=:7000 'say=I am n1' "
 	const failLater = "sleep=2500ms get=http://n2:7000 say=oops exit=2"
-	withScript := func(script string) scenarios.Options {
-		return open(t, file(agentFile+`nodes: {n1: {command: [/bin/sh, -c, "`+script+`"]}}`))
-	}
+	withScript := func(script string) scenarios.Options { return wrapped(t, file, script) }
 	r, _ := runLogged(t, withScript("while :; do "+serve+failLater+"; echo again; done"), "4s", "")
 	requireVerdict(t, scenarios.Violation, r)
 	require.Contains(t, r.Line(), "n1 halted: agent exited with code 2: oops")
@@ -320,6 +320,52 @@ func testSupervisor(t *testing.T, file func(string) string) {
 	r, log := runLogged(t, withScript(slowStop+serve+"& wait"), "4s", "{during: 1s..3s, stop: n1}")
 	requireVerdict(t, scenarios.Pass, r)
 	log.once(t, "^n1 stopped")
+}
+
+// wrapped opens agents whose n1 runs a shell script.
+func wrapped(t *testing.T, file func(string) string, script string) scenarios.Options {
+	t.Helper()
+	return open(t, file(agentFile+`nodes: {n1: {command: [/bin/sh, -c, "`+script+`"]}}`))
+}
+
+func testReplacedWorker(t *testing.T, file func(string) string) {
+	const serve = "/app/agent serve=:7000 'say=I am n1' "
+	for _, signal := range []string{"ABRT", "QUIT"} {
+		script := serve + "term=1 & sleep 2; kill -" + signal + " $!; wait; " + serve
+		r, log := runLogged(t, wrapped(t, file, script), "4s", "")
+		requireVerdict(t, scenarios.Pass, r)
+		require.Equal(t, 1, log.during(2, 3, "^n1 I am"), signal)
+	}
+	r, _ := runLogged(t, wrapped(t, file, serve+"term=1 sleep=2s get=http://n2:7000 abort; "+serve), "4s", "")
+	require.Contains(t, r.Line(), "n1 halted: agent exited with code 1")
+}
+
+func testPanicBeforeListening(t *testing.T, file func(string) string) {
+	const serve, reboot = " serve=:7000 'say=I am n1'", "{during: 1s..1100ms, crash: n1}"
+	loop := func(steps string) string { return "while :; do /app/agent " + steps + "; sleep 0.2; done" }
+	for _, steps := range []string{
+		"count=boots corrupt=1" + serve,
+		"count=boots corrupt=1 log=/dev/stdout" + serve + " 2>/tmp/log",
+		"count=boots serve=:7000 corrupt=1 'say=I am n1'",
+	} {
+		r, _ := runLogged(t, wrapped(t, file, loop(steps)), "4s", reboot)
+		require.Contains(t, r.Line(), "n1 halted: agent exited with code 2: panic: corrupt log", steps)
+	}
+
+	const helper = "/app/agent count=boots corrupt=1 exit=0"
+	for name, script := range map[string]string{
+		"a server that needs its peer":   loop("sleep=100ms need=http://n2:7000" + serve),
+		"helpers that panic once each":   helper + "; " + helper + " say=other; /app/agent" + serve,
+		"a helper beside a running node": "/app/agent" + serve + " & sleep 0.5; " + loop("corrupt=-1"),
+	} {
+		r, log := runLogged(t, wrapped(t, file, script), "5s", reboot+", {during: 1s..3s, crash: n2}")
+		require.Equal(t, scenarios.Pass, r.Verdict, "%s: %s", name, r.Line())
+		require.Equal(t, 1, log.during(1, 5, "^n1 I am"), name)
+	}
+
+	const connects = "/app/agent sleep=500ms need=http://n2:7000 count=boots corrupt=1" + serve + "; /app/agent" + serve
+	_, log := runLogged(t, wrapped(t, file, connects), "3s", reboot)
+	require.NotEmpty(t, log.when("before the server was up, a child process exited with code 2: panic: corrupt log"))
 }
 
 func testOrphans(t *testing.T, file func(string) string) {

@@ -47,7 +47,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 	p := h.newProcess(inherited{host: h, job: c.Job, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
 	p.pgid, p.sid, p.ancestor, p.exited = p.pid, p.pid, p.pid, c.Exited
 	p.observed = c.Observed
-	p.serverFailed = c.ServerFailed
+	p.childFailed = c.ChildFailed
 	env, err := p.prepare(&c)
 	if err != nil {
 		return nil, err

@@ -37,9 +37,9 @@ func TestFailedServerEndsItsCommand(t *testing.T) {
 			n.start(kernel.Command{
 				Args:   []string{"/bin/sh", "-c", python + " -S /src/supervised.py " + script + "; true"},
 				Exited: func(e kernel.Exit) { exit = &e },
-				ServerFailed: func(_ kernel.Exit, output []byte, _ bool) bool {
-					lastWords = string(output)
-					return true
+				ChildFailed: func(child kernel.ChildFailure) bool {
+					lastWords = string(child.Output)
+					return child.Served
 				},
 			})
 			w.runUntil(time.Minute, func() bool { return exit != nil })
