@@ -47,6 +47,8 @@ func containerized(args []string, flags nodeFlags) func(console.Streams, console
 		case !found:
 			return nil
 		}
+		ctx, stop := watchGoTimeout(ctx, s, args)
+		defer stop()
 		code, err := container.Run(ctx, job)
 		if err != nil && ctx.Err() != nil {
 			return console.Exit(console.ExitInconclusive)

@@ -1,6 +1,7 @@
 package full
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -61,7 +62,9 @@ of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pa
 			if strace && (chosen.Len() > 1 || !isNative(args[0])) {
 				return errors.New("--strace needs a native program and one seed")
 			}
-			return play(cmd.Context(), s, chosen, args, strace)
+			e := execution{Streams: s, args: args, seeds: chosen, strace: strace, suggestsPreemption: isGoTest(args)}
+			e.replay = func(seed uint64) string { return execReplay(s, args, seed) }
+			return e.run(cmd.Context())
 		},
 	}
 	seeds.Add(cmd)
@@ -99,40 +102,68 @@ type played struct {
 	output  transcript
 }
 
-func play(ctx context.Context, s console.Streams, seeds script.Seeds, args []string, strace bool) error {
-	dir, err := os.Getwd()
+// execution is a program that is to run with some seeds.
+type execution struct {
+	console.Streams
+	args   []string
+	seeds  script.Seeds
+	strace bool
+	// replay returns the command that repeats the run of a seed.
+	replay func(seed uint64) string
+	// suggestsPreemption makes a pass recommend raftsim go test.
+	suggestsPreemption bool
+}
+
+func (e *execution) run(ctx context.Context) error {
+	ctx, stop := watchGoTimeout(ctx, e.Streams, e.args)
+	defer stop()
+	run, err := e.newRunner(ctx)
 	if err != nil {
 		return err
 	}
-	var run runner
-	if isNative(args[0]) {
-		run, err = nativeRunner(ctx, s, dir, args, strace)
-	} else {
-		run, err = wasiRunner(s, dir, args)
-	}
-	if err != nil {
-		return err
-	}
-	if seeds.Len() == 1 {
+	live := e.seeds.Len() == 1
+	if live {
 		console.LeaveSignals()
-		p := played{seed: seeds[0].First}
-		p.outcome = run(p.seed, s.Out, s.Err)
-		printAssertions(s, &p.outcome.assertions)
-		return concludeExec(s, args, &p, []*played{&p}, 1)
+		run = e.printing(run)
 	}
 	var assertions assertion.Summary
-	failed, shown, finished := playAll(ctx, run, seeds, &assertions)
-	if finished < seeds.Len() {
-		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
+	failed, shown, finished := playAll(ctx, run, e.seeds, &assertions)
+	if finished < e.seeds.Len() {
+		e.Sayf("raftsim: interrupted after %d of %s\n", finished, phrase.Count(e.seeds.Len(), "seed"))
 		if len(failed) == 0 {
 			return console.Exit(console.ExitInconclusive) // without the output, which would say PASS
 		}
 	}
-	if err := shown.output.replay(s.Out, s.Err); err != nil {
-		return err
+	if !live {
+		if err := shown.output.replay(e.Out, e.Err); err != nil {
+			return err
+		}
 	}
-	printAssertions(s, &assertions)
-	return concludeExec(s, args, shown, failed, finished)
+	printAssertions(e.Streams, &assertions)
+	return e.conclude(shown, failed, finished)
+}
+
+func (e *execution) newRunner(ctx context.Context) (runner, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, err
+	}
+	args := overlapTests(e.args)
+	if isNative(args[0]) {
+		return nativeRunner(ctx, e.Streams, dir, args, e.strace)
+	}
+	return wasiRunner(ctx, e.Streams, dir, args)
+}
+
+// printing returns a runner that prints its output at once. It records only that of go test, because another program's
+// may be endless.
+func (e *execution) printing(run runner) runner {
+	return func(seed uint64, stdout, stderr io.Writer) outcome {
+		if !startedByGoTest(e.args) {
+			return run(seed, e.Out, e.Err)
+		}
+		return run(seed, io.MultiWriter(e.Out, stdout), io.MultiWriter(e.Err, stderr))
+	}
 }
 
 func printAssertions(s console.Streams, all *assertion.Summary) {
@@ -189,40 +220,43 @@ func playAll(
 	return failed, shown, finished
 }
 
-// concludeExec prints what failed and how to repeat it, and passes on the exit code.
-func concludeExec(s console.Streams, args []string, shown *played, runs []*played,
-	seeds uint64) error {
+// conclude prints what failed and how to repeat it, and passes on the exit code.
+func (e *execution) conclude(shown *played, runs []*played, seeds uint64) error {
 	if err := shown.outcome.keep(); err != nil {
 		return err
 	}
 	if warning := shown.outcome.warning; warning != "" {
-		s.Sayf("raftsim: warning: %s\n", warning)
+		e.Sayf("raftsim: warning: %s\n", warning)
 	}
 	if shown.outcome.why == "" {
-		if isGoTest(args) {
-			s.Sayf("no failure with %s; raftsim go test also preempts goroutines, and so tries more schedules\n",
+		if e.suggestsPreemption {
+			e.Sayf("no failure with %s; raftsim go test also preempts goroutines, and so tries more schedules\n",
 				phrase.Count(seeds, "seed"))
 		}
 		return nil
 	}
 	if why := shown.outcome.why; shown.outcome.code == 0 {
-		s.Sayf("raftsim: %s failed after %v: %s\n", filepath.Base(args[0]), shown.outcome.lasted.Round(time.Millisecond), why)
+		e.Sayf("raftsim: %s failed after %v: %s\n",
+			filepath.Base(e.args[0]), shown.outcome.lasted.Round(time.Millisecond), why)
 	}
 	if hint := shown.outcome.hint; hint != "" {
-		s.Sayf("%s\n", hint)
+		e.Sayf("%s\n", hint)
+	}
+	if bytes.Contains(shown.output.bytes(true), []byte("panic: test timed out after ")) {
+		e.Sayf("raftsim: -timeout counts virtual time, in which sleeps pass at once; raise it, or use -timeout 0\n")
 	}
 	if verify := shown.outcome.verify; verify != nil {
 		if err := verify(); err != nil && !errors.Is(err, context.Canceled) {
-			s.Sayf("raftsim: %v\n", err)
+			e.Sayf("raftsim: %v\n", err)
 		}
 	}
 	if seeds > 1 {
-		s.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
+		e.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
 		for _, f := range byTest(runs) {
-			s.SayVerbatimf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), execReplay(s, args, f.seeds[0]))
+			e.SayVerbatimf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), e.replay(f.seeds[0]))
 		}
 	} else {
-		s.SayVerbatimf("  replay: %s\n", execReplay(s, args, shown.seed))
+		e.SayVerbatimf("  replay: %s\n", e.replay(shown.seed))
 	}
 	if shown.outcome.limit {
 		return console.Exit(console.ExitInconclusive)

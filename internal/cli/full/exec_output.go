@@ -41,10 +41,11 @@ func (t *transcript) replay(stdout, stderr io.Writer) error {
 	return nil
 }
 
-func (t *transcript) stdoutBytes() []byte {
+// bytes returns what was written to standard error, or else to standard output.
+func (t *transcript) bytes(stderr bool) []byte {
 	var all []byte
 	for _, c := range t.chunks {
-		if !c.stderr {
+		if c.stderr == stderr {
 			all = append(all, c.data...)
 		}
 	}

@@ -1,16 +1,52 @@
 package full
 
 import (
+	"context"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi/exec"
+	"raftsim/internal/util/abandon"
 )
 
-// This file knows the output files of a Go test binary, and what it prints.
+// This file knows how go test starts and ends a test binary, the binary's output files, and what it prints.
+
+// overlapTests lets the parallel tests of a test binary overlap. Go's default for -parallel is the number of CPUs, and a
+// program sees only one. The user's own -parallel comes later, and wins.
+func overlapTests(args []string) []string {
+	// The binary may follow a wrapper, such as env.
+	at := max(1, slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-test.") }))
+	hasSubcommand := at < len(args) && !strings.HasPrefix(args[at], "-")
+	if hasSubcommand || !isGoTest(args) {
+		return args
+	}
+	return slices.Concat(args[:at], []string{"-test.parallel=16"}, args[at:])
+}
+
+// watchGoTimeout returns a context that ends when go test sends SIGQUIT, because the seeds have together exceeded its
+// limit of real time. The go command then waits only a few seconds for the results.
+func watchGoTimeout(ctx context.Context, s console.Streams, args []string) (_ context.Context, stop func()) {
+	if !startedByGoTest(args) {
+		return ctx, func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	quit, release := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGQUIT)
+	unwatch := context.AfterFunc(quit, func() {
+		s.Sayf("raftsim: go test's -timeout also limits the real time of all seeds together; raise it, or use -timeout 0\n")
+		cancel()
+	})
+	return abandon.After(ctx, abandon.Grace), func() {
+		unwatch()
+		release()
+		cancel()
+	}
+}
 
 // coverDir is the flag for the directory of the coverage files, which the test names itself.
 const coverDir = "gocoverdir"
@@ -80,7 +116,7 @@ func byTest(runs []*played) []failure {
 		}
 	}
 	for _, r := range runs {
-		tests := failedTest.FindAllSubmatch(r.output.stdoutBytes(), -1)
+		tests := failedTest.FindAllSubmatch(r.output.bytes(false), -1)
 		for _, t := range tests {
 			add(string(t[1]), r.seed)
 		}

@@ -1,12 +1,14 @@
 package full
 
 import (
+	"context"
 	"io"
 	"path/filepath"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/hosts/wasi/exec"
+	"raftsim/internal/util/abandon"
 )
 
 // execMemory is the memory limit of a program: WebAssembly's whole address space.
@@ -18,15 +20,11 @@ const (
 	wasiAssertions = wasiTemp + "/sdk.jsonl"
 )
 
-func wasiRunner(s console.Streams, dir string, args []string) (runner, error) {
+func wasiRunner(ctx context.Context, s console.Streams, dir string, args []string) (runner, error) {
 	program, err := wasi.Open(args[0], execMemory)
 	if err != nil {
 		return nil, err
 	}
-	return programRunner(s, program, dir, args), nil
-}
-
-func programRunner(s console.Streams, program *wasi.Program, dir string, args []string) runner {
 	// The first value of a variable counts.
 	env := []string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}
 	env = append(env, guestEnv(nil)...)
@@ -35,12 +33,15 @@ func programRunner(s console.Streams, program *wasi.Program, dir string, args []
 		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
 	}
 	return func(seed uint64, stdout, stderr io.Writer) outcome {
-		o := c.Run(seed, stdout, stderr)
+		o, finished := abandon.Call(ctx, func() exec.Outcome { return c.Run(seed, stdout, stderr) })
+		if !finished {
+			return outcome{why: "interrupted", limit: true}
+		}
 		result := outcome{why: o.Why(), code: int(min(o.Code, maxExitCode)), lasted: o.Lasted, keep: o.Keep}
 		if o.Beyond {
 			result.hint = "A WASI program cannot start or connect to other processes; only in-process connections work."
 		}
 		result.readAssertions(o.ReadFile(wasiAssertions))
 		return result
-	}
+	}, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/linux/preempt"
+	"raftsim/internal/model/script"
 )
 
 func goCommand(s console.Streams) *cobra.Command {
@@ -29,8 +30,8 @@ See docs/flaky-tests.md.`,
 	test := &cobra.Command{
 		Use:   "test [GO FLAGS] [PACKAGES]",
 		Short: "Run tests in virtual time under many goroutine schedules",
-		Long: `Build tests with preemption points and run them as raftsim exec does. Each top-level test runs in
-its own process, so a failing seed also fails with -v or -run. Other flags are passed to go test.`,
+		Long: `Build tests with preemption points and run them as raftsim exec does. As with go test, a package's
+tests share one process. A seed repeats only with the same flags. Other flags are passed to go test.`,
 		Example: `  raftsim go test --seeds 1..100 ./...
   GOOS=wasip1 GOARCH=wasm raftsim go test --seed 7 -v -run TestElection`,
 	}
@@ -94,6 +95,23 @@ func forwardExit(err error) error {
 		return console.Exit(exit.ExitCode())
 	}
 	return err
+}
+
+// testexecCommand is the value of go test's -exec flag.
+func testexecCommand(s console.Streams) *cobra.Command {
+	return &cobra.Command{
+		Use: "testexec SEEDS HEAD TAIL BINARY [ARG…]", Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(4),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			seeds, seedsErr := script.ParseSeeds(args[0])
+			head, headErr := url.QueryUnescape(args[1])
+			tail, tailErr := url.QueryUnescape(args[2])
+			if err := errors.Join(seedsErr, headErr, tailErr); err != nil {
+				return err
+			}
+			e := execution{Streams: s, args: args[3:], seeds: seeds, replay: goReplay{head, tail}.command}
+			return e.run(cmd.Context())
+		},
+	}
 }
 
 // toolexecCommand is the value of the go command's -toolexec flag.

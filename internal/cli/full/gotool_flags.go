@@ -73,7 +73,7 @@ func (l *goLine) parse(own *pflag.FlagSet, args []string) (err error) {
 	return err
 }
 
-// goReplay is a shell command with a gap for the seed and the test.
+// goReplay is a shell command with a gap for the seed.
 type goReplay struct{ head, tail string }
 
 func (l *goLine) replay() (r goReplay) {
@@ -90,13 +90,9 @@ func (l *goLine) replay() (r goReplay) {
 	return r
 }
 
-// command fills the gap. A pattern overrides any earlier -run.
-func (r goReplay) command(seed uint64, pattern string) string {
-	line := fmt.Sprintf("%s --seed %d", r.head, seed)
-	if run := " -run " + cmdline.Quote(pattern); pattern != "" && !strings.Contains(line, run+" ") {
-		line += run
-	}
-	return envPrefix() + line + r.tail
+// command fills the gap.
+func (r goReplay) command(seed uint64) string {
+	return fmt.Sprintf("%s%s --seed %d%s", envPrefix(), r.head, seed, r.tail)
 }
 
 // goWord quotes an argument for a shell, and leaves a flag's dashes outside the quotes.

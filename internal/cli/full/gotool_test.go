@@ -40,25 +40,9 @@ func TestGoReplayKeepsFlags(t *testing.T) {
 	line.declare(cmd)
 	args := strings.Fields("--seeds 1..9 -C sub -tags x ./... --max-stall=1s -seed 4 -args --seeds 2")
 	require.NoError(t, line.parse(cmd.Flags(), args))
-	got := line.replay().command(7, "^TestA$")
+	got := line.replay().command(7)
 	require.Contains(t, got, "GOOS=wasip1 ")
-	require.Contains(t, got, "go test -C sub -tags x ./... -seed 4 --max-stall 1s --seed 7 -run '^TestA$' -args --seeds 2")
-}
-
-func TestRunPatternIsNarrowedToOneTest(t *testing.T) {
-	for run, want := range map[string]string{
-		"":            "^TestA$",
-		"B":           "",
-		"B/A":         "",
-		"Test|A":      "^TestA$",
-		"(B|A)/x/y":   "^TestA$/x/y",
-		"A/x|B/y|/z":  "^TestA$/x|^TestA$/z",
-		`[(/|A]/x\|y`: `^TestA$/x\|y`,
-	} {
-		got, err := (&testFlags{run: run}).patternFor("TestA")
-		require.NoError(t, err)
-		require.Equal(t, want, got, run)
-	}
+	require.Contains(t, got, "go test -C sub -tags x ./... -seed 4 --max-stall 1s --seed 7 -args --seeds 2")
 }
 
 func TestPreemption(t *testing.T) {
@@ -105,27 +89,21 @@ func testPlainBuildRepeats(t *testing.T) {
 	require.NotEqual(t, first.out, raftsim(t, "exec", "--seed=2", program).out)
 }
 
-func TestMarkersAreRemovedFromTestOutput(t *testing.T) {
-	const framed = "\x16=== RUN   TestA\n\x0f    a_test.go:1: \x1b\x1b[31mred\x0e\n\x1b[0m\n\x16--- FAIL: TestA (0s)\n"
-	got := (&testFlags{verbosity: "false"}).format(framed, true)
-	require.Equal(t, "\x1b[0m\n--- FAIL: TestA (0s)\n    a_test.go:1: \x1b[31mred\n", got)
-}
-
 func testRacesAreFoundAndReplayed(t *testing.T) {
 	all := raftsim(t, "go", "test", "--seeds=1..20", "-skip=Atomic|Closed", "./races")
 	require.Equal(t, 1, all.code, all)
 	require.Equal(t, 4, strings.Count(all.out, "replay: "), all)
 
 	// The final count identifies the schedule.
-	failure := regexp.MustCompile(`--- FAIL.*\n +(races_test.go:75: \d+\n).* seeds: (\d+)`).FindStringSubmatch(all.out)
-	require.NotNil(t, failure, all)
-	one := raftsim(t, "go", "test", "--seed", failure[2], "-skip=Atomic|Closed", "-v", "-run=Lost", "./races")
-	require.Contains(t, one.out, "=== RUN   TestLostUpdate\n    "+failure[1])
-	require.NotContains(t, one.out, "TestVotesTwice")
+	failure := regexp.MustCompile(`(?s)(races_test.go:75: \d+\n).*above is from seed (\d+)`)
+	lost := failure.FindStringSubmatch(raftsim(t, "go", "test", "--seeds=1..20", "-run=Lost", "./races").out)
+	require.NotNil(t, lost)
+	require.Contains(t, raftsim(t, "go", "test", "--seed", lost[2], "-run=Lost", "./races").out, lost[1])
 
 	narrow := raftsim(t, "go", "test", "--seeds=1..250", "-json", "-run=Atomic|Closed", "./races")
-	for _, name := range []string{"TestAtomicFunctions", "TestAtomicMethods", "TestClosedTwice"} {
-		require.Regexp(t, `"Action":"fail".*"Test":"`+name, narrow.out)
+	require.Contains(t, narrow.out, `"Action":"fail"`)
+	for _, name := range []string{"TestAtomicFunctions", "TestAtomicMethods", "The program (exit code 2)"} {
+		require.Contains(t, narrow.out, name+" failed with seed ")
 	}
 }
 

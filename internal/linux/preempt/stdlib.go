@@ -9,10 +9,6 @@ import (
 	"strings"
 )
 
-// ListMarker precedes the names that an instrumented test binary prints for -test.list with -test.v=test2json. It
-// separates them from the output of TestMain.
-const ListMarker = "=== TESTS\n"
-
 var (
 	//go:embed _guest/runtime.go
 	guestRuntime string
@@ -63,7 +59,6 @@ func patchFor(importPath, goos string) *patch {
 		p.add("return raftsimFsync(fd);", "Fsync")
 	case "testing":
 		p.add("if t.level == 1 {"+startEpoch+"};", "tRunner")
-		p.add(fmt.Sprintf("if chatty.json { fmt.Print(%q) };", ListMarker), "listTests")
 	default:
 		return nil
 	}

@@ -1,0 +1,3 @@
+package kinds
+
+func double(n int) int { return 2 * n }
