@@ -43,7 +43,7 @@ func Default(t *testing.T, under *subject.Subject) {
 		runScenario(t, *onlyFlag, scenarios.Options{Subject: under}, defaultCommands)
 		return
 	}
-	if *seedsFlag != "" {
+	if *seedFlag != "" || *seedsFlag != "" {
 		t.Fatal("the default run chooses its own seeds; add -raftsim.only SCENARIO, or use -raftsim.effort")
 	}
 	config := configFor(under, loadKnown(t))
@@ -63,5 +63,5 @@ func effortOr(t *testing.T, usual assess.Effort) assess.Effort {
 
 // defaultCommands returns the commands that repeat and shrink one run of the default run.
 func defaultCommands(t *testing.T, r *scenarios.Result) string {
-	return withShrink(testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)+" -raftsim.only "+cmdline.Quote(r.File), r)
+	return withShrink(testrun.TestCommand(t.Name(), "-raftsim.seed", r.Seed)+" -raftsim.only "+cmdline.Quote(r.File), r)
 }

@@ -59,5 +59,5 @@ func TestFailureBeforeAStuckRunIsPrinted(t *testing.T) {
 		}
 	}
 	require.Contains(t, out, failure)
-	require.Contains(t, out, "-raftsim.seeds 1\n")
+	require.Contains(t, out, "-raftsim.seed 1\n")
 }

@@ -54,7 +54,7 @@ func Scenario(t *testing.T, scenario string, o scenarios.Options) {
 
 func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(*testing.T, *scenarios.Result) string) {
 	t.Helper()
-	asked, err := seedsAsked(*seedsFlag)
+	asked, err := testrun.ParseSeedFlags(*seedFlag, *seedsFlag)
 	if err != nil {
 		t.Fatal(err)
 	}

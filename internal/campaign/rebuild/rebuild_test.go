@@ -131,11 +131,10 @@ func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
 	commitAll(t, dir)
 	editCore(t, dir, correct, bug)
 	run(t, dir, "", 0, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", "test.exe")
-	test := func(seeds string) string {
-		return run(t, dir, "", 1, filepath.Join(dir, "test.exe"), "-test.run=TestCore/^leader-failure$",
-			"-raftsim.seeds", seeds)
+	test := func(seedFlag string) string {
+		return run(t, dir, "", 1, filepath.Join(dir, "test.exe"), "-test.run=TestCore/^leader-failure$", seedFlag)
 	}
-	out := test("1")
+	out := test("-raftsim.seed=1")
 	require.Regexp(t, decidingLines, out)
 	require.Regexp(t, `edited raft.go:\d+ \+ +if 3\*len`, out)
 	require.NotContains(t, out, "explain:")
@@ -147,9 +146,9 @@ func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
 	byName := "-test.run=TestCore/^leader-failure$/seed=777"
 	require.Regexp(t, decidingLines, run(t, dir, "", 1, filepath.Join(dir, "test.exe"), byName))
 
-	out = test("1..2")
+	out = test("-raftsim.seeds=1..2")
 	require.NotContains(t, out, "where:")
-	require.Regexp(t, `explain: go test mine -run \S+ -raftsim.seeds [12]\n`, out)
+	require.Regexp(t, `explain: go test mine -run \S+ -raftsim.seed [12]\n`, out)
 	run(t, dir, "", 0, "go", "build", "-ldflags=-s -w", "-o", "mine.exe")
 	program := filepath.Join(dir, "mine.exe")
 	require.Contains(t, run(t, dir, rebuild.Variable+"=off", 1, program, "replay"), "leader-failure")

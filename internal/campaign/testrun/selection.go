@@ -1,6 +1,7 @@
 package testrun
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"regexp"
@@ -15,6 +16,33 @@ import (
 
 // seedPrefix starts the name of the subtest that reports one run.
 const seedPrefix = "seed="
+
+// ParseSeedFlags reads the values of -raftsim.seed and -raftsim.seeds. It returns nil if neither is set, and an empty
+// set for "all". Like --seeds, the latter refuses a bare number, which could mean a count or a seed.
+func ParseSeedFlags(one, many string) (script.Seeds, error) {
+	switch {
+	case one != "" && many != "":
+		return nil, errors.New("-raftsim.seed cannot be combined with -raftsim.seeds")
+	case one != "":
+		seeds, err := script.ParseSeeds(one)
+		if err != nil || seeds.Len() != 1 {
+			return nil, fmt.Errorf("-raftsim.seed %s: write one seed, such as 173, or use -raftsim.seeds", one)
+		}
+		return seeds, nil
+	case many == "":
+		return nil, nil
+	case many == "all":
+		return script.Seeds{}, nil
+	case script.IsSeedCount(many):
+		return nil, fmt.Errorf("-raftsim.seeds %s: write 1..%[1]s for that many seeds, or -raftsim.seed %[1]s for that "+
+			"seed only", many)
+	}
+	seeds, err := script.ParseSeeds(many)
+	if err != nil {
+		return nil, fmt.Errorf("-raftsim.seeds %s: %w", many, err)
+	}
+	return seeds, nil
+}
 
 // A pattern is one alternative of -run. It has a regular expression for each level of a test's name.
 type pattern []string

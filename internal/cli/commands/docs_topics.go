@@ -66,8 +66,8 @@ func outcomes() reference.Table {
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
 			{"incomplete", "Nothing failed, but progress, reads, replication, durability, a lab part or most rules were not " +
-				"tested, a history is undecided, or the cluster never worked or ended in an unexpected outage. " +
-				"Such a result is inconclusive, unless --strict=false accepts it."},
+				"tested, a history is undecided, seeds is a bare number, or the cluster never worked or ended in an " +
+				"unexpected outage. Such a result is inconclusive, unless --strict=false accepts it."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"stopped", "replay --at or --event ended the run before it had a verdict."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
@@ -95,7 +95,7 @@ func exitCodes() reference.Table {
 			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
 			row(console.ExitInconclusive, "A required test did not take place, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
-			row(console.ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
+			row(console.ExitNothingRan, "Nothing ran, or a history lacks successful reads or writes.", "empty, in check"),
 			row(console.ExitUnfinished,
 				"fuzz was interrupted before it found a failure, its results file is in use, or merge lacks a shard.", ""),
 		},

@@ -245,7 +245,8 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 		if r.IsRule() {
 			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
 		}
-		if why := r.Account.Undecided(); why != "" && c.Failure == nil && c.Error == nil {
+		why := cmp.Or(r.Account.Undecided(), r.AmbiguousSeeds())
+		if why != "" && c.Failure == nil && c.Error == nil {
 			c.Skipped = &junitFault{Message: "incomplete: " + why}
 		}
 		u.Cases = append(u.Cases, c)

@@ -59,6 +59,13 @@ func ParseSeeds(s string) (Seeds, error) {
 	return seeds, nil
 }
 
+// IsSeedCount reports whether text is a bare number above 1. [ParseSeeds] reads that as one seed, but its author may
+// have meant a count.
+func IsSeedCount(text string) bool {
+	n, err := parseSeed(strings.TrimSpace(text))
+	return err == nil && n > 1
+}
+
 func parseSeed(s string) (uint64, error) {
 	n, err := strconv.ParseUint(s, 10, 64)
 	switch {
