@@ -165,7 +165,8 @@ func TestCheckSeveral(t *testing.T) {
 	bad, err := os.ReadFile("testdata/stale-read.jsonl")
 	require.NoError(t, err)
 	inFolder(t, map[string]string{
-		"good/a.jsonl": string(good), "good/b.txt": "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n", "good/notes.md": "no history", "good/.hidden.txt": "x",
+		"good/a.jsonl": string(good), "good/b.txt": "0\t:invoke\t:read\tnil\n0\t:ok\t:read\tnil\n",
+		"good/notes.md": "no history", "good/.hidden.txt": "x",
 		"all/bad.jsonl": string(bad), "all/refused.edn": "{:process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:w 2 3]]}\n",
 		"store/run/history.edn": "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value nil}\n",
 		"store/run/results.edn": "{:valid? true}\n", "store/run/jepsen.log": "INFO jepsen.core - Running test\n",
@@ -175,7 +176,7 @@ func TestCheckSeveral(t *testing.T) {
 	require.Equal(t, `good/a.jsonl  pass
   7 operations, 1 with unknown outcome; tier zones, 0 steps
 good/b.txt  pass
-  1 operation, 0 with unknown outcome; tier zones, 0 steps
+  1 operation, 0 with unknown outcome; tier witness, 0 steps
 2 histories: 2 linearizable, 0 not linearizable, 0 inconclusive, 0 not checked
 `, got.out)
 

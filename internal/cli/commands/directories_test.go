@@ -17,8 +17,10 @@ import (
 )
 
 const (
-	goodEDN  = "[0 :invoke :write 1]\n[0 :ok :write 1]\n"
-	staleEDN = goodEDN + "[0 :invoke :write 2]\n[0 :ok :write 2]\n[1 :invoke :read nil]\n[1 :ok :read 1]\n"
+	goodEDN  = writeEDN + readEDN
+	staleEDN = writeEDN + "[0 :invoke :write 2]\n[0 :ok :write 2]\n" + readEDN
+	writeEDN = "[0 :invoke :write 1]\n[0 :ok :write 1]\n"
+	readEDN  = "[1 :invoke :read nil]\n[1 :ok :read 1]\n"
 )
 
 func gzipped(t *testing.T, text string) string {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
-	const head = "name: x\nduration: 2s\nclients: {count: 1}\nexpect: [{latency: \"p99 < 1s\"}]\n"
+	const head = "name: x\nduration: 2s\nclients: {count: 1}\nexpect: [{latency: \"< 1s\"}]\n"
 	sc, err := script.Read("x.yaml", []byte(head+"seeds: 100"))
 	require.NoError(t, err)
 	inFolder(t, map[string]string{
