@@ -95,7 +95,8 @@ func exitCodes() reference.Table {
 			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
 			row(console.ExitInconclusive, "A required test did not take place, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
-			row(console.ExitNothingRan, "Nothing ran, or a history lacks successful reads or writes.", "empty, in check"),
+			row(console.ExitNothingRan, "Nothing ran, or a history lacks successful reads or writes.",
+				"empty, in check"),
 			row(console.ExitUnfinished,
 				"fuzz was interrupted before it found a failure, its results file is in use, or merge lacks a shard.", ""),
 		},

@@ -17,8 +17,8 @@ import (
 
 // This file knows how go test starts and ends a test binary, the binary's output files, and what it prints.
 
-// overlapTests lets the parallel tests of a test binary overlap. Go's default for -parallel is the number of CPUs, and a
-// program sees only one. The user's own -parallel comes later, and wins.
+// overlapTests lets the parallel tests of a test binary overlap. Go's default for -parallel is the number of CPUs, and
+// a program sees only one. The user's own -parallel comes later, and wins.
 func overlapTests(args []string) []string {
 	// The binary may follow a wrapper, such as env.
 	at := max(1, slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-test.") }))
@@ -38,7 +38,8 @@ func watchGoTimeout(ctx context.Context, s console.Streams, args []string) (_ co
 	ctx, cancel := context.WithCancel(ctx)
 	quit, release := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGQUIT)
 	unwatch := context.AfterFunc(quit, func() {
-		s.Sayf("raftsim: go test's -timeout also limits the real time of all seeds together; raise it, or use -timeout 0\n")
+		s.Sayf("raftsim: go test's -timeout also limits the real time of all seeds together; " +
+			"raise it, or use -timeout 0\n")
 		cancel()
 	})
 	return abandon.After(ctx, abandon.Grace), func() {

@@ -100,7 +100,8 @@ func forwardExit(err error) error {
 // testexecCommand is the value of go test's -exec flag.
 func testexecCommand(s console.Streams) *cobra.Command {
 	return &cobra.Command{
-		Use: "testexec SEEDS HEAD TAIL BINARY [ARG…]", Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(4),
+		Use: "testexec SEEDS HEAD TAIL BINARY [ARG…]", Args: cobra.MinimumNArgs(4),
+		Hidden: true, DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			seeds, seedsErr := script.ParseSeeds(args[0])
 			head, headErr := url.QueryUnescape(args[1])

@@ -72,9 +72,8 @@ func TestVerdictsAgreeWithGoTest(t *testing.T) {
 				targets = append(targets, "GOOS=wasip1 GOARCH=wasm ")
 			}
 			for _, target := range targets {
-				for _, command := range []string{"go test -exec 'raftsim exec --seeds 1..2'", "raftsim go test --seeds 1..2"} {
-					c.checkReplay(t, c.run(t, target+command))
-				}
+				c.checkReplay(t, c.run(t, target+"go test -exec 'raftsim exec --seeds 1..2'"))
+				c.checkReplay(t, c.run(t, target+"raftsim go test --seeds 1..2"))
 			}
 		})
 	}
