@@ -13,7 +13,7 @@
 //	name: leader-crash             # lowercase letters, digits, single hyphens
 //	about: A short description.
 //	duration: 20s                  # virtual time, up to 24h
-//	seeds: 1..200                  # default; or 3,9 or 7
+//	seeds: 1..200                  # default; or 3,9 or 7..7
 //	mutant: quorum-third           # run the built-in core with this bug; requires Go and the source
 //	subject: etcd v3.7.0           # restrict the scenario to one Raft implementation
 //	needs: [check_quorum]          # skip the scenario for a Raft without these features
