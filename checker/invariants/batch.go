@@ -18,7 +18,7 @@ type batched struct {
 	stale, fits bool
 	// matched is the index up to which the log is known to be the sender's after an append.
 	matched raftdef.Index
-	// conflict is the first index at which an acceptable append contradicts the observed log, or 0.
+	// conflict is the first index at which an append that is not stale contradicts the observed log, or 0.
 	conflict raftdef.Index
 }
 
@@ -50,6 +50,9 @@ func (n *node) batched(event uint64) batched {
 	conflicts := func(e raftdef.Entry) bool { return n.log.has(e.Index) && n.log.term(e.Index) != e.Term }
 	if k := slices.IndexFunc(a.entries, conflicts); k >= 0 && in.fits && !in.stale {
 		in.conflict = a.entries[k].Index
+	}
+	if !in.stale && conflicts(raftdef.Entry{Index: a.index, Term: a.logTerm}) {
+		in.conflict = a.index
 	}
 	return in
 }
@@ -145,12 +148,15 @@ func (s *step) takesEntriesOf(batch []batched) *Violation {
 	}
 	unprompted := s.violated(failure.LogChangesUnprompted, facts{Index: first})
 	v := justify(batch, unprompted, (*batched).isAppend, func(in *batched) *Violation {
-		// A log only shrinks if one leader has overwritten entries, and the next has restored the first of them.
-		if in.end() == o.LastIndex && (first <= o.LastIndex || s.truncatedIn() < in.term) {
+		// The log may be shorter if one leader has overwritten entries, and the next has restored the first of them.
+		ends := in.end() == o.LastIndex && (first <= o.LastIndex || s.truncatedIn() < in.term)
+		// The append's previous entry may conflict with one that arrived in this batch, and was never observed.
+		refuted := func(b batched) bool { return b.carries(in.index) && b.entry(in.index).Term != in.logTerm }
+		drops := s.dropsConflict(&in.arrival) || (in.index == o.LastIndex+1 && slices.ContainsFunc(batch, refuted))
+		if ends || (drops && !in.stale) {
 			return nil
 		}
-		return s.violated(failure.ChangesOtherRange,
-			facts{Index: first, Last: o.LastIndex, OtherIndex: in.index + 1, OtherLast: in.end()})
+		return s.changesOtherRange(first, &in.arrival)
 	})
 	for i := first; v == nil && i <= o.LastIndex; i++ {
 		v = justify(batch, s.violated(failure.LogChangesUnprompted, facts{Index: i}),
@@ -209,5 +215,3 @@ func (in *batched) isAppend() bool { return in.kind == raftdef.MsgAppendEntries 
 func (in *batched) carries(i raftdef.Index) bool {
 	return in.isAppend() && in.index < i && i <= in.end()
 }
-
-func (in *batched) entry(i raftdef.Index) *raftdef.Entry { return &in.entries[i-in.index-1] }

@@ -52,7 +52,7 @@ func TestFollowerRefinesBatch(t *testing.T) {
 		"other entry":       {batch{third, fourth}, 2, 0, terms{1, 1, 1, 2}, 0, failure.StoresOtherEntry},
 		"mismatch":          {batch{tells(2, 2, 2, 0, 2), beat}, 2, 0, terms{1, 1, 2}, 0, failure.AcceptsMismatch},
 		"earlier leader":    {batch{tells(1, 2, 1, 0, 1), beat}, 2, 0, terms{1, 1, 1}, 0, failure.AcceptsOtherTerm},
-		"truncation":        {batch{tells(2, 0, 0, 0, 1), beat}, 2, 0, terms{1}, 0, failure.ChangesOtherRange},
+		"truncation":        {batch{tells(2, 0, 0, 0, 1), beat}, 2, 0, terms{1}, 0, failure.DropsWithoutConflict},
 		"partly restored":   {batch{tells(2, 0, 0, 0, 2), tells(3, 0, 0, 0, 1)}, 3, 0, terms{1}, 0, nil},
 		"commit":            {batch{tells(2, 2, 1, 2), asks(3, 0, 0)}, 3, 0, terms{1, 1}, 2, nil},
 		"commit too far":    {batch{tells(2, 2, 1, 1), beat}, 2, 0, terms{1, 1}, 2, failure.CommitsBeyondLeader},

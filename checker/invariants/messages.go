@@ -18,10 +18,12 @@ type heard struct {
 	stood standing
 	// verified is up to where a term's leader has told it what its log holds.
 	verified verified
-	// toldCommit is the highest commit index that a term's leader has told it.
+	// toldCommit is the highest commit index that a term's leader has announced, in an append or with a snapshot.
 	toldCommit verified
 	// earlierCommit is the highest commit index from the terms before that. A new leader may announce a lower one.
 	earlierCommit raftdef.Index
+	// earlierProven is the result of [node.committable] at the end of those terms.
+	earlierProven raftdef.Index
 	// unexplained is the last event in which the node received a message of unknown meaning, or 0.
 	unexplained uint64
 	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
@@ -54,6 +56,9 @@ type arrival struct {
 
 // end returns the index of the last entry of an append.
 func (a *arrival) end() raftdef.Index { return a.index + raftdef.Index(len(a.entries)) }
+
+// entry returns the entry of an append at an index that it carries.
+func (a *arrival) entry(i raftdef.Index) *raftdef.Entry { return &a.entries[i-a.index-1] }
 
 // handsOver says whether it is the word of an earlier term's leader to stand for election in this one, the next: nobody's promise to keep to
 // a leader is against that (Raft dissertation §3.10, §4.2.3). Whose promises are to one of a term before that, and not over, were too
@@ -228,10 +233,7 @@ func (c *Checker) ReceivedNews(at Moment, m *raftdef.Message) {
 	case raftdef.MsgAppendEntries:
 		p := &m.Append
 		a.index, a.logTerm, a.commit, a.entries = p.PrevIndex, p.PrevTerm, p.Commit, p.Entries
-		if m.Term > n.toldCommit.term {
-			n.earlierCommit = max(n.earlierCommit, n.toldCommit.index)
-		}
-		n.toldCommit.raise(m.Term, p.Commit)
+		n.learnCommit(m.Term, p.Commit)
 		if len(p.Entries) > 0 {
 			n.received.raise(m.Term, p.PrevIndex+raftdef.Index(len(p.Entries)))
 		}
@@ -260,11 +262,21 @@ func (c *Checker) ReceivedNews(at Moment, m *raftdef.Message) {
 		a.index, a.logTerm = m.Install.Index, m.Install.Term
 		n.forgetOffers(n.seen.commit)
 		n.offer(m.Install.Index, m.Install.Term)
+		n.learnCommit(m.Term, a.index)
 	case raftdef.MsgInstallReply:
 		if m.InstallReply.Done {
 			n.takeMatch(m, m.InstallReply.Index)
 		}
 	}
+}
+
+// learnCommit records a commit index from the leader of a term.
+func (n *node) learnCommit(term raftdef.Term, commit raftdef.Index) {
+	if term > n.toldCommit.term {
+		n.earlierCommit = max(n.earlierCommit, n.toldCommit.index)
+		n.earlierProven = n.committable()
+	}
+	n.toldCommit.raise(term, commit)
 }
 
 // Knows reports whether a message carries no new information, like most idle heartbeats. If so, the caller can skip
@@ -359,6 +371,9 @@ func (c *Checker) Sent(at Moment, m *raftdef.Message) *Violation {
 	case raftdef.MsgInstallSnapshot:
 		return c.report(at, c.sendsSnapshot(n, m))
 	case raftdef.MsgTimeoutNow:
+		if m.Term == 0 {
+			return c.report(at, violation(failure.TransferWithoutTerm, facts{Node: n.id, Peer: m.To}))
+		}
 		n.claim(m.Term, 0)
 	case raftdef.MsgRequestVote:
 		return c.report(at, c.asksForVote(n, m, n.heard.in(at.Event)))
@@ -444,8 +459,9 @@ func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violatio
 	}
 	if s.term != m.Term {
 		s = standing{m.Term, n.log.last(), n.log.term(n.log.last()), a.handsOver(m.Term)} // it is just standing
-		if slices.ContainsFunc(n.batch, func(in batched) bool { return in.fits && len(in.entries) > 0 }) {
-			s.index, s.logTerm = p.LastIndex, p.LastTerm // its log has yet to show these entries
+		changesLog := func(in batched) bool { return in.conflict != 0 || (in.fits && len(in.entries) > 0) }
+		if slices.ContainsFunc(n.batch, changesLog) {
+			s.index, s.logTerm = p.LastIndex, p.LastTerm // its log has yet to show the change
 		}
 	}
 	switch {

@@ -213,6 +213,19 @@ func TestRefinement(t *testing.T) {
 		{"a term of nobody", func(n []*fake) {
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(3))
 		}, "n2 goes from term 0 to term 3 without a message from that term: UpdateTerm is not enabled"},
+		{"a candidate without its own vote", func(n []*fake) {
+			wordComes(n)
+			n[2].happens(0, func(o *Observation) { o.Role, o.Term = raftdef.Candidate, 1 })
+		}, "n2 campaigns in term 1, but has not voted for itself: Timeout is not enabled"},
+		{"a TimeoutNow", func(n []*fake) {
+			votesOnce(n)
+			n[1].sends(n[2], n[1].message(raftdef.MsgTimeoutNow, 1))
+		}, ""},
+		{"a TimeoutNow without a term", func(n []*fake) {
+			votesOnce(n)
+			n[1].sends(n[2], n[1].message(raftdef.MsgTimeoutNow, 0))
+		}, "n1 sends n2 a TimeoutNow without a term, so n2 cannot tell whether its sender still leads: " +
+			"Timeout is not enabled"},
 		{"a term back", func(n []*fake) {
 			n[2].follows(3)
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(2))
@@ -334,7 +347,7 @@ func TestRefinement(t *testing.T) {
 			n[2].follows(1)
 			n[2].stores(1, 1, 1, 1)
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 2, func(*Observation) { n[2].puts(2) })
-		}, "n2 changes its log from index 2 to 1 in term 1, but received the entries from 1 to 1: " +
+		}, "n2 deletes its entries from index 2 on in term 1, but no append conflicts with that entry: " +
 			"HandleAppendEntriesRequest is not enabled"},
 		{"another entry of the same term in the place of one", func(n []*fake) {
 			n[2].follows(1)

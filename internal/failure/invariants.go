@@ -172,9 +172,10 @@ var (
 	CommitBeyondLog = define("monotonic", "commit-beyond-log", 0, RuleCommitFromLeader,
 		"{node} has commit index {commit}, but its log ends at {last}",
 		"{node} has commit index {commit}, but its log ends at index {last} (paper §5.3)")
-	TermsUnordered = define("monotonic", "entry-terms-decrease", 0, RuleConsistency,
+	TermsUnordered = define("monotonic", "entry-terms-decrease", 0, RuleDropSuffix,
 		"{node} has an entry of term {entry_term} at index {index} after one of term {other_entry_term}",
-		"{node} has entry {index} of term {entry_term} after an entry of the later term {other_entry_term} (paper §5.3)")
+		"{node} has entry {index} of term {entry_term} after an entry of the later term {other_entry_term}, but a "+
+			"conflict must delete all later entries (paper §5.3, Figure 13)")
 	EntryFromLaterTerm = define("monotonic", "entry-from-later-term", 0, RuleTermsGrow,
 		"{node} is in term {term} with an entry of term {entry_term} at index {index}",
 		"{node} is in term {term} but has entry {index} from the later term {entry_term} (paper §5.1)")

@@ -31,6 +31,9 @@ var (
 		"{node} campaigns in term {term}, but is bound by a lease for another {duration}: it has confirmed round "+
 			"{request} of {other}",
 		"{node} campaigns in term {term} while the lease it granted to {other} has {duration} left (dissertation §6.4.1)")
+	CampaignWithoutVote = refine("Timeout", "campaign-without-own-vote", Votes, RuleOneVote,
+		"{node} campaigns in term {term}, but has not voted for itself",
+		"{node} campaigns in term {term} without recording a vote for itself (paper §5.2)")
 	CampaignInSameTerm = refine("Timeout", "campaign-in-same-term", Votes, RuleNextTerm,
 		"{node} campaigns in term {term}, which it had already entered",
 		"{node} campaigns in term {term} without incrementing its term (paper §5.2)")
@@ -44,6 +47,9 @@ var (
 		"{node} asks {peer} for a vote in term {term} as a transfer target, but the leader of term {other_term} sent it "+
 			"no TimeoutNow",
 		"{node} requests a vote from {peer} for a leadership transfer that the leader did not start (dissertation §3.10)")
+	TransferWithoutTerm = refine("Timeout", "timeout-now-without-term", Votes, RuleStaleTerm,
+		"{node} sends {peer} a TimeoutNow without a term, so {peer} cannot tell whether its sender still leads",
+		"{node} sends {peer} a TimeoutNow without its current term, which every message must carry (paper §5.1)")
 
 	VoteUnrequested = refine("HandleRequestVoteRequest", "vote-without-request", Votes, RuleOneVote,
 		"{node} votes for {peer} in term {term} without a vote request",
@@ -118,6 +124,9 @@ var (
 	DropsMatching = refine("HandleAppendEntriesRequest", "matching-entry-dropped", 0, RuleKeepMatching,
 		"{node} drops its entry of term {entry_term} at index {index}, which the leader of term {term} has as well",
 		"{node} deletes entry {index} although it matches the leader's (paper §5.3)")
+	DropsWithoutConflict = refine("HandleAppendEntriesRequest", "truncation-without-conflict", 0, RuleKeepMatching,
+		"{node} deletes its entries from index {index} on in term {term}, but no append conflicts with that entry",
+		"{node} deletes entry {index} although no append from its leader conflicts with it (paper §5.3)")
 	StoresOtherEntry = refine("HandleAppendEntriesRequest", "wrong-entry-stored", 0, RuleFollowLeader,
 		"{node} takes an entry of term {entry_term} at index {index}, but received a different one of term "+
 			"{other_entry_term}",

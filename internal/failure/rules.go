@@ -34,6 +34,8 @@ const (
 		"same term"
 	RuleKeepMatching = "in Raft, a follower deletes only entries that conflict with the leader's log. Matching " +
 		"entries may already be committed"
+	RuleDropSuffix = "in Raft, a follower that finds a conflict with its leader's entry or snapshot also deletes " +
+		"all later entries, so terms never decrease along a log"
 	RuleAckMatching = "in Raft, a follower acknowledges only the prefix that is known to match the leader's " +
 		"log, because the leader commits on these acknowledgements"
 	RuleSendOwnLog = "in Raft, a leader sends the entries of its own log unchanged"

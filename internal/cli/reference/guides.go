@@ -58,6 +58,8 @@ var guides = map[string]guide{
 		"Only the previous entry's index is checked, not its term, or heartbeats skip the check."},
 	failure.RuleKeepMatching: {"paper §5.3",
 		"The log is always truncated after the previous index, so a late or repeated append deletes newer entries."},
+	failure.RuleDropSuffix: {"paper §5.3, Figure 13",
+		"Conflicting entries are overwritten in place, or the log is kept after a snapshot whose last entry it lacks."},
 	failure.RuleAckMatching: {"paper §5.3",
 		"The reply carries the follower's last index instead of the previous index plus the number of entries."},
 	failure.RuleSendOwnLog: {"paper §5.3",

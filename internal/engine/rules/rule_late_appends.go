@@ -19,6 +19,7 @@ var _ = situation.Define(90, lateAppends, rule.Rule{
 	Check: "log-matching", Code: "accepted-without-previous", Statements: []string{failure.RuleKeepMatching},
 	Symptoms: []string{
 		"log-matching", situation.ClaimedUnreceived, "refinement/wrong-range-written", "committed-entries/dropped",
+		"refinement/truncation-without-conflict",
 	},
 }, situation.Requires(situation.LostEntry, lateEntries, lateHeartbeat))
 

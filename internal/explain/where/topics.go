@@ -131,7 +131,10 @@ var topics = []topic{
 		names: []string{"prev", "match"}, decided: lastHandled(wire.Append),
 	},
 	{
-		rules: []string{failure.RuleKeepMatching, failure.RuleCommittedStays, failure.RuleAppendOnly, words.Conflicts},
+		rules: []string{
+			failure.RuleKeepMatching, failure.RuleDropSuffix, failure.RuleCommittedStays, failure.RuleAppendOnly,
+			words.Conflicts,
+		},
 		codes: []string{"claimed-unreceived-entry"},
 		state: logFields, watched: []variable{logState, logState},
 		names:   []string{"truncat", "entries", "conflict", "compact"},
