@@ -65,6 +65,9 @@ func replay(data []byte, found *subject.Found) (length int64) {
 		if w.Snapshot != nil { // a leader's snapshot replaces the log
 			found.Snapshot, found.Entries, first = w.Snapshot, nil, w.Snapshot.Index+1
 		}
+		if w.Cut != 0 {
+			found.Entries = found.Entries[:w.Cut-first]
+		}
 		if len(w.Entries) > 0 {
 			found.Entries = append(found.Entries[:w.Entries[0].Index-first], w.Entries...)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 )
 
@@ -66,18 +67,22 @@ func (s *Subject) ended(what string) string {
 
 // honours says whether what a core wants done can be done, and otherwise which sentence of the contract it breaks.
 func (n *node) honours(o *Output) error {
-	// The checker knows whether this leader has won the term.
-	storesLeader := o.Role == raftdef.Follower && o.Leader != 0 && o.Vote == o.Leader
-	if o.Term < n.hard.Term || o.Term == n.hard.Term && n.hard.Vote != 0 && o.Vote != n.hard.Vote && !storesLeader {
+	changesVote := o.Term == n.hard.Term && n.hard.Vote != 0 && o.Vote != n.hard.Vote
+	if o.Term < n.hard.Term || (changesVote && !n.followsVote(o)) { // the checker knows whether that leader has won
 		return breach(termsGrow, "went from term %d (vote %s) to term %d (vote %s)",
 			n.hard.Term, idName(n.hard.Vote), o.Term, idName(o.Vote))
 	}
-	end := n.log.last()
+	end, term := n.log.last(), raftdef.Term(0)
+	if o.cut != 0 {
+		end = o.cut - 1
+	} else if len(o.Entries) > 0 {
+		term = n.log.term(o.Entries[0].Index - 1)
+	}
 	if s := o.Snapshot; s != nil {
 		if s.Index <= n.now.Commit {
 			return breach(snapshotBeyond, "snapshot index %d, commit index %d", s.Index, n.now.Commit)
 		}
-		end = s.Index
+		end, term = s.Index, s.Term
 	}
 	for k := range o.Entries {
 		e := &o.Entries[k]
@@ -88,8 +93,11 @@ func (n *node) honours(o *Output) error {
 			return breach(entriesOfTerm, "entry %d has term %d, but the node is in term %d", e.Index, e.Term, o.Term)
 		case e.Kind == raftdef.EntryNoop && len(e.Data) > 0:
 			return breach(kindsTold, "entry %d has %d bytes of data but Kind %v", e.Index, len(e.Data), e.Kind)
+		case e.Term < term: // the disk would refuse the entry before the checker sees it
+			f := failure.Fields{Node: n.id, Term: o.Term, Index: e.Index, EntryTerm: e.Term, OtherEntryTerm: term}
+			return &failure.Error{Kind: failure.TermsUnordered, Fields: failure.Formerly(f, failure.Halt)}
 		}
-		end = e.Index
+		end, term = e.Index, e.Term
 	}
 	if o.Commit == n.now.Commit && o.Commit > end {
 		return breach(commitGrows, "the commit index is %d, but the log was truncated to %d", o.Commit, end)

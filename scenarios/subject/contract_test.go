@@ -14,9 +14,10 @@ import (
 // spoiled is a small Raft whose Ready is altered, once it has led for a while.
 type spoiled struct {
 	*small.Raft
-	spoil  func(*subject.Ready[*small.Message])
-	ready  int
-	always bool
+	spoil func(*subject.Ready[*small.Message])
+	ready int
+	// endless makes every Ready from then on report a read.
+	endless bool
 }
 
 func (s *spoiled) Ready(r *subject.Ready[*small.Message]) bool {
@@ -26,16 +27,19 @@ func (s *spoiled) Ready(r *subject.Ready[*small.Message]) bool {
 			s.spoil(r)
 		}
 	}
-	return more || s.always && s.ready > 10
+	if s.endless && s.ready > 10 {
+		r.Reads = append(r.Reads, subject.Read{})
+	}
+	return more
 }
 
-func playSpoiled(t *testing.T, spoil func(*subject.Ready[*small.Message]), always bool) scenarios.Result {
+func playSpoiled(t *testing.T, spoil func(*subject.Ready[*small.Message]), endless bool) scenarios.Result {
 	if spoil == nil {
 		spoil = func(*subject.Ready[*small.Message]) {}
 	}
 	under := subject.Stepped[*small.Message]{Name: "spoiled", New: func(h *subject.Host) (subject.Core[*small.Message], error) {
 		core, err := small.New(h)
-		return &spoiled{Raft: core.(*small.Raft), spoil: spoil, always: always}, err
+		return &spoiled{Raft: core.(*small.Raft), spoil: spoil, endless: endless}, err
 	}}.Subject()
 	file, err := scenarios.Load("leader-failure")
 	require.NoError(t, err)

@@ -11,7 +11,9 @@ import (
 
 // disk is the shipped [Storage]: a log of package wal, and snapshots of package snapshot beside it.
 //
-// A log of package wal knows no commit index. Each entry here begins with the commit index as it was when the entry was written.
+// Package wal stores no commit index, so each entry here begins with the commit index at the time of its write. It also
+// deletes entries only by replacing them, so [Write].Cut writes a tombstone: a no-op with data, which no core may have.
+// The next entry at that index replaces the tombstone.
 type disk struct {
 	log   *wal.Log
 	snaps *snapshot.Store
@@ -56,12 +58,13 @@ func OpenDisk(fs wal.FS, birth raftdef.Birth) (Storage, *Found, error) {
 			return nil, nil, fmt.Errorf("subject: entry %d on the disk does not begin with a commit index", e.Index)
 		}
 		found.Commit = max(found.Commit, raftdef.Index(commit))
-		if e.Index > o.SnapshotIndex {
-			e.Data = e.Data[n:]
+		e.Data = e.Data[n:]
+		tombstone := e.Kind == raftdef.EntryNoop && len(e.Data) > 0
+		if e.Index > o.SnapshotIndex && !tombstone {
 			found.Entries = append(found.Entries, e)
 		}
 	}
-	found.Commit = min(max(found.Commit, o.SnapshotIndex), max(o.SnapshotIndex, r.Base+raftdef.Index(len(r.Entries))))
+	found.Commit = min(max(found.Commit, o.SnapshotIndex), o.SnapshotIndex+raftdef.Index(len(found.Entries)))
 	return d, found, nil
 }
 
@@ -87,7 +90,11 @@ func second(t raftdef.Ticket) raftdef.Ticket { return 2 * t }
 // write hands a write to the log.
 func (d *disk) write(w *Write) error {
 	d.entries, d.data = d.entries[:0], d.data[:0]
-	for _, e := range w.Entries {
+	entries := w.Entries
+	if w.Cut != 0 {
+		entries = []raftdef.Entry{{Index: w.Cut, Term: w.Term, Data: []byte{0}}}
+	}
+	for _, e := range entries {
 		from := len(d.data)
 		d.data = append(binary.AppendUvarint(d.data, uint64(w.Commit)), e.Data...)
 		e.Data = d.data[from:len(d.data):len(d.data)]

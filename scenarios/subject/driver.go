@@ -72,6 +72,7 @@ func (d *driver[M]) explain(m envelope) {
 // forget empties what the last Ready said, and keeps the memory.
 func (o *Output) forget() {
 	o.Entries, o.Committed, o.Reads, o.now, o.later = o.Entries[:0], o.Committed[:0], o.Reads[:0], o.now[:0], o.later[:0]
+	o.cut = 0
 	if o.Snapshot != nil || o.Members != nil {
 		o.Snapshot, o.Members = nil, nil
 	}

@@ -37,18 +37,24 @@ func TestJoinerWithoutFoundersGetsAdvice(t *testing.T) {
 	require.Contains(t, x.Text(), "Host.Founders")
 }
 
-// offering sends a snapshot to n4 with every Ready, and counts those that arrive by whether they list n4.
+// offering sends a snapshot to n4 after every tick, and counts those that arrive by whether they list n4.
 type offering struct {
 	*changing
-	caches   bool
-	snapshot *subject.Snapshot
-	arrived  map[bool]int
+	caches, ticked bool
+	snapshot       *subject.Snapshot
+	arrived        map[bool]int
+}
+
+func (o *offering) Tick() {
+	o.ticked = true
+	o.changing.Tick()
 }
 
 func (o *offering) Ready(out *smallReady) bool {
 	added := len(o.host.Voters) == 4
 	more := o.changing.Ready(out)
-	if more && added && out.Role == raftdef.Leader {
+	if o.ticked && added && out.Role == raftdef.Leader {
+		o.ticked = false
 		if o.snapshot == nil || !o.caches {
 			o.snapshot = o.host.Snapshot()
 		}

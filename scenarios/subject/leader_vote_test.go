@@ -15,6 +15,17 @@ import (
 type adopting struct {
 	*small.Raft
 	kind raftdef.MessageKind
+	// names makes Ready name any vote as the leader, which must excuse nothing.
+	names bool
+}
+
+func (a adopting) Ready(out *smallReady) bool {
+	more := a.Raft.Ready(out)
+	out.Leader = 0
+	if a.names && out.Role == raftdef.Follower {
+		out.Leader = out.Vote
+	}
+	return more
 }
 
 func (a adopting) Step(m *small.Message) error {
@@ -22,7 +33,6 @@ func (a adopting) Step(m *small.Message) error {
 	if m.Kind == a.kind && m.Term == *subject.Field[raftdef.Term](a.Raft, "term") &&
 		*subject.Field[raftdef.Role](a.Raft, "role") == raftdef.Follower {
 		*subject.Field[uint64](a.Raft, "vote") = m.From
-		*subject.Field[uint64](a.Raft, "leader") = m.From
 	}
 	return err
 }
@@ -30,7 +40,9 @@ func (a adopting) Step(m *small.Message) error {
 func TestCoreMayStoreLeaderAsVote(t *testing.T) {
 	run := func(name string, seed uint64, kind raftdef.MessageKind) scenarios.Result {
 		host := smallStepped{Batches: seed%4 < 2, Blocking: seed%2 == 0, ExactTimers: true, Lacks: smallLacks}
-		wrap := func(r *small.Raft, _ *subject.Host) smallCore { return adopting{r, kind} }
+		wrap := func(r *small.Raft, _ *subject.Host) smallCore {
+			return adopting{r, kind, kind == raftdef.MsgRequestVote && seed >= 4}
+		}
 		return load(t, name).Run(seed, wrapped(host, wrap))
 	}
 	for seed := range uint64(8) {

@@ -39,6 +39,9 @@ func TestWhatACoreCannotDoIsNotJudged(t *testing.T) {
 	require.Equal(t, scenarios.Violation, r.Verdict, "a user's goal holds for the Raft as it is")
 	r = scenariotest.Play(t, rejoins+"\norigin: fuzz", scenarios.Options{Subject: loud})
 	require.Contains(t, r.NotJudged, "counts: it has no pre_vote", r.Line())
+	const idle = "duration: 1s\norigin: fuzz\ncluster: {pre_vote: true}\nexpect: {commits: '>= 1000'}"
+	r = scenariotest.Play(t, idle, scenarios.Options{Subject: loud})
+	require.NotContains(t, r.NotJudged, "counts: it has no pre_vote", "commits do not depend on it")
 	loud.Lacks = nil
 	require.Equal(t, scenarios.Violation, scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud}).Verdict)
 

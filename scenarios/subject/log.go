@@ -51,15 +51,19 @@ const minLogGrowth = 16
 
 // write replaces the log from the first of the entries on.
 func (l *log) write(entries []raftdef.Entry) {
-	first := entries[0].Index
-	if keep := first - l.base - 1; keep < raftdef.Index(len(l.tail)) {
-		l.tail = l.tail[:keep:keep] // others may still look at what is cut off
-	}
+	l.truncate(entries[0].Index - 1)
 	if len(l.tail)+len(entries) > cap(l.tail) {
 		l.tail = append(l.memory.Entries(2*len(l.tail)+max(len(entries), minLogGrowth)), l.tail...)
 	}
 	l.tail = append(l.tail, entries...)
-	l.note(first)
+}
+
+// truncate removes the entries after an index.
+func (l *log) truncate(last raftdef.Index) {
+	if keep := last - l.base; last < l.last() {
+		l.tail = l.tail[:keep:keep] // a reader may still hold the removed entries
+	}
+	l.note(last + 1)
 }
 
 func (l *log) note(i raftdef.Index) {

@@ -55,6 +55,12 @@ type node struct {
 	// installs is how many snapshots have taken the place of the log.
 	installs int
 
+	// heardLeader has sent an append or a snapshot in heardTerm, the highest term of any. namesLeader is set once the
+	// core has named a leader itself.
+	heardLeader raftdef.NodeID
+	heardTerm   raftdef.Term
+	namesLeader bool
+
 	now      raftdef.Status
 	news     News
 	look     looking
@@ -231,17 +237,40 @@ func (n *node) Timer(t nodeenv.TimerID) {
 	case timerCampaign:
 		// Only a voter has an election timer, and a snapshot makes a node a voter only once it is durable.
 		if n.now.Role != raftdef.Leader && n.members.votes(n.host.ID) && n.Configuration().Voter(n.id) {
-			n.refused(n.id, "Campaign", n.core.Campaign())
+			n.campaign()
 		}
 	}
 	n.act()
 }
 
+// campaign starts an election, if necessary by running out the core's timer. A lease relies on the core's clock, so
+// extra ticks would break a correct one.
+func (n *node) campaign() {
+	if err := n.core.Campaign(); !errors.Is(err, errors.ErrUnsupported) || n.opts.Lease > 0 {
+		n.refused(n.id, "Campaign", err)
+		return
+	}
+	const timeouts = 4 // a core may draw from a wider range than the paper's
+	term := n.now.Term
+	for range timeouts * n.host.ElectionTicks {
+		n.core.Tick()
+		asksPreVotes := n.act() && n.now.Role == raftdef.PreCandidate
+		if asksPreVotes || n.now.Term != term || n.halted || n.blocked() {
+			return
+		}
+	}
+}
+
 // Receive implements [nodeenv.Process].
 func (n *node) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	if e, ok := n.addressed(m); ok {
+		rpc := &e.to().meaning
+		fromLeader := rpc.Kind == raftdef.MsgAppendEntries || rpc.Kind == raftdef.MsgInstallSnapshot
+		if fromLeader && rpc.Term >= n.heardTerm {
+			n.heardLeader, n.heardTerm = from, rpc.Term
+		}
 		n.step(from, e, n.shared(e))
-		n.endInput(&e.to().meaning, false)
+		n.endInput(rpc, false)
 	}
 }
 
@@ -307,20 +336,26 @@ func (n *node) TransferLeadership(to raftdef.NodeID) error {
 // mostReadies is how often a core may have something to do after one event. Entries, and what is to be applied, come in parts.
 const mostReadies = 100_000
 
-// act does what the core wants done. It ends every event, or every batch of them.
-func (n *node) act() {
-	for k := 0; !n.halted && !n.blocked(); k++ {
+// act handles the core's Readies, and reports whether any had something new. It ends every event or batch of events.
+// One Ready without news does not end the loop, because its call of Persisted may give the core further work.
+func (n *node) act() (worked bool) {
+	for k, idle := 0, 0; idle < 2 && !n.halted && !n.blocked(); k++ {
 		o := n.core.ready()
 		if o == nil {
 			break
 		}
 		if k == mostReadies {
 			n.halt(breach(readyEnds, "Ready returned true %d times after one event", k))
-			return
+			return worked
 		}
+		was, ticket := n.now, n.ticket
 		if err := n.take(o); err != nil {
 			n.halt(err)
-			return
+			return worked
+		}
+		idle++
+		if n.now != was || n.ticket != ticket || len(o.now)+len(o.later)+len(o.Committed)+len(o.Reads) > 0 {
+			idle, worked = 0, true
 		}
 	}
 	n.resetBatch()
@@ -331,6 +366,7 @@ func (n *node) act() {
 	if n.style.blocking {
 		n.gateInputs()
 	}
+	return worked
 }
 
 func (n *node) halt(err error) {
@@ -348,7 +384,11 @@ func (n *node) take(o *Output) error {
 		return err
 	}
 	hardChanged := o.Term != n.hard.Term || o.Vote != n.hard.Vote
-	if hardChanged || len(o.Entries) > 0 || o.Snapshot != nil || o.Commit != n.now.Commit {
+	replaces := len(o.Entries) > 0 || o.Snapshot != nil
+	if replaces || o.cut > n.log.last() {
+		o.cut = 0
+	}
+	if hardChanged || replaces || o.cut != 0 || o.Commit != n.now.Commit {
 		if err := n.honours(o); err != nil {
 			return err
 		}
@@ -372,13 +412,14 @@ func (n *node) take(o *Output) error {
 	b.installs = n.installs
 	b.applied = n.now.Applied + raftdef.Index(len(n.pace.backlog)+len(o.Committed))
 	entries := n.log.stored().Lacks(o.Entries)
-	if len(entries) > 0 {
-		n.append(entries)
+	changesLog := len(entries) > 0 || o.cut != 0
+	if changesLog {
+		n.writeLog(entries, o.cut)
 		if err := n.trackMembers(entries); err != nil {
 			return err
 		}
 	}
-	writes := hardChanged || b.snapshot || len(entries) > 0
+	writes := hardChanged || b.snapshot || changesLog
 	if n.style.blocking && (writes || len(n.writes) > 0) {
 		n.stall(o)
 	} else {
@@ -393,7 +434,7 @@ func (n *node) take(o *Output) error {
 		n.enqueue(&b, o.later)
 		n.write = Write{
 			Ticket: b.ticket, Term: o.Term, Vote: o.Vote, Commit: o.Commit,
-			Hard: hardChanged, Snapshot: o.Snapshot, Entries: entries,
+			Hard: hardChanged, Snapshot: o.Snapshot, Entries: entries, Cut: o.cut,
 		}
 		n.saved = max(n.saved, o.Commit)
 		if err := n.disk.Save(&n.write); err != nil {
@@ -435,11 +476,17 @@ func (n *node) deliver(o *Output) error {
 	return nil
 }
 
-// append takes in what the core has appended.
-func (n *node) append(entries []raftdef.Entry) {
-	same := entries[0].Index - 1 // up to where the log stays as it is
-	if n.log.stored().Has(&entries[0]) {
-		same++
+// writeLog replaces the end of the log with entries, or if there are none, removes it from the index cut on.
+func (n *node) writeLog(entries []raftdef.Entry, cut raftdef.Index) {
+	same := cut - 1 // the last index that stays as it is
+	if len(entries) == 0 {
+		n.log.truncate(same)
+	} else {
+		same = entries[0].Index - 1
+		if n.log.stored().Has(&entries[0]) {
+			same++
+		}
+		n.log.write(entries)
 	}
 	n.synced = min(n.synced, same)
 	for k := range n.writes {
@@ -447,7 +494,6 @@ func (n *node) append(entries []raftdef.Entry) {
 			b.last = min(b.last, same)
 		}
 	}
-	n.log.write(entries)
 	n.fresh(Progress)
 }
 

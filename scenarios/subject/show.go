@@ -44,7 +44,12 @@ func (n *node) show(o *Output) {
 		n.drawTimeout()
 		n.roleChanged(was)
 	}
-	if leader := nameOf(o.Leader); s.Leader != leader {
+	n.namesLeader = n.namesLeader || o.Leader != 0
+	leader := nameOf(o.Leader)
+	if !n.namesLeader { // otherwise 0 may mean that the core has rightly forgotten its leader
+		leader = n.leaderOf(o)
+	}
+	if s.Leader != leader {
 		s.Leader = leader
 		n.fresh(Anything)
 	}
@@ -52,6 +57,22 @@ func (n *node) show(o *Output) {
 		s.Commit = o.Commit
 		n.fresh(Progress)
 	}
+}
+
+// leaderOf returns the leader that a Ready names, or else the one that its role and the node's messages imply.
+func (n *node) leaderOf(o *Output) raftdef.NodeID {
+	switch {
+	case o.Leader == 0 && o.Role == raftdef.Leader:
+		return n.id
+	case o.Leader == 0 && o.Role == raftdef.Follower && o.Term == n.heardTerm:
+		return n.heardLeader
+	}
+	return nameOf(o.Leader)
+}
+
+// followsVote reports whether a Ready is that of a follower whose vote is its leader.
+func (n *node) followsVote(o *Output) bool {
+	return o.Role == raftdef.Follower && o.Vote != 0 && nameOf(o.Vote) == n.leaderOf(o)
 }
 
 func (n *node) drawTimeout() {
@@ -78,7 +99,7 @@ func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 		o.Incarnation, o.Role, o.Term, o.Vote = n.Incarnation(), s.Role, s.Term, s.Vote
 		o.DurableTerm, o.DurableVote = s.DurableHard.Term, s.DurableHard.Vote
 		o.ReadsUntold, o.InForceWhenApplied = true, n.style.membersOnAppend == nil
-		o.FollowsVote = s.Role == raftdef.Follower && s.Leader != raftdef.None && s.Leader == s.Vote
+		o.FollowsVote = n.followsVote(n.core.output())
 	}
 	l, now, config, synced := &n.log, &n.now, n.config, n.synced
 	if n.look.installing > 0 {
@@ -104,8 +125,11 @@ func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 	}
 }
 
-// Leader implements [View].
-func (n *node) Leader() (raftdef.NodeID, bool) { return n.now.Leader, true }
+// Leader implements [View]. A core need not name its leader, but one that campaigns is known to follow none.
+func (n *node) Leader() (raftdef.NodeID, bool) {
+	campaigns := n.now.Role == raftdef.Candidate || n.now.Role == raftdef.PreCandidate
+	return n.now.Leader, campaigns || n.core.output().Leader != 0
+}
 
 // Shows implements [View].
 func (n *node) Shows() Shown { return ShowsAll }

@@ -32,6 +32,9 @@ type Write struct {
 	Snapshot *Snapshot
 	// Entries replace the log from their first index on.
 	Entries []raftdef.Entry
+	// Cut, if not 0, is the index from which on the log is deleted. The write then has no Snapshot and no Entries. Only
+	// [Output.Truncate] causes it.
+	Cut raftdef.Index
 }
 
 // Found is the state recovered from disk.

@@ -30,6 +30,17 @@ type fixed struct{}
 func (fixed) ChangeMembers([]subject.MemberChange) error { return errors.New("not now") }
 func (fixed) Match(uint64) raftdef.Index                 { return 0 }
 
+// followsN1 names its leader, which the host cannot derive from unexplained messages, so that clients are redirected.
+type followsN1 struct {
+	silent
+	fixed
+}
+
+func (f followsN1) Ready(out *smallReady) bool {
+	out.Leader = 1
+	return f.silent.Ready(out)
+}
+
 // n2 has saved an entry and said so, and loses its disk while the answer is on its way. The leader counts that answer, as it has to, and nobody
 // is accused: neither the leader, who commits what one disk has, nor the next node called n2, which does not know what was promised.
 func TestAWipedNodeAccusesNobody(t *testing.T) {
@@ -67,10 +78,7 @@ expect:
 		},
 		"silent": func(h *subject.Host) (subject.Core[*small.Message], error) {
 			core, err := newSilent(h)
-			return struct {
-				silent
-				fixed
-			}{core.(silent), fixed{}}, err
+			return followsN1{silent: core.(silent)}, err
 		},
 	} {
 		under := subject.Stepped[*small.Message]{Name: name, New: boot}.Subject()

@@ -93,7 +93,7 @@ func TestDeposedHealthyLeadersAreJudged(t *testing.T) {
 	inFolder(t, nil)
 	run := retimed(t, func(c *retimedCore) error {
 		if c.host.Draw("stale timer", 150) == 0 && !c.leads {
-			return c.Campaign()
+			*subject.Field[int](c.Raft, "ticks") = *subject.Field[int](c.Raft, "timeout")
 		}
 		c.Raft.Tick()
 		return nil

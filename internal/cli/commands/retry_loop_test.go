@@ -29,7 +29,6 @@ func (r retrying) Step(m *small.Message) error {
 		}
 		out := subject.Field[[]*small.Message](r.Raft, "messages")
 		*out = append(*out, &small.Message{RPC: retry, From: m.To, To: m.From})
-		*subject.Field[bool](r.Raft, "news") = true
 	}
 	return err
 }

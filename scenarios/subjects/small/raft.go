@@ -24,14 +24,12 @@ type Raft struct {
 	commit raft.Index
 
 	role        raft.Role
-	leader      uint64
 	ticks       int // since the last heartbeat, or since the leader was heard
 	timeout     int // in ticks
 	votes       []uint64
 	next, match map[uint64]raft.Index // leader only
 
 	// Work for the next Ready.
-	news             bool
 	written, applied raft.Index
 	messages         []*Message
 }
@@ -44,7 +42,6 @@ func New(h *subject.Host) (subject.Core[*Message], error) {
 		vote:   h.Found.Vote,
 		log:    h.Found.Entries,
 		commit: h.Found.Commit,
-		news:   true,
 	}
 	r.written = r.last()
 	r.drawTimeout()
@@ -65,19 +62,13 @@ func (r *Raft) Tick() {
 	}
 }
 
-// Campaign starts an election.
-func (r *Raft) Campaign() error {
-	if !r.isVoter() {
-		return errors.New("this node is not a voter")
-	}
-	r.campaign()
-	return nil
-}
+// Campaign asks raftsim to call Tick until the election timer fires.
+func (r *Raft) Campaign() error { return errors.ErrUnsupported }
 
 func (r *Raft) isVoter() bool { return slices.Contains(r.host.Voters, r.host.ID) }
 
 func (r *Raft) campaign() {
-	r.become(raft.Candidate, r.term+1, 0)
+	r.become(raft.Candidate, r.term+1)
 	r.ticks = 0
 	r.vote = r.host.ID
 	r.votes = nil
@@ -101,7 +92,7 @@ func (r *Raft) Propose(command []byte) error {
 // Step handles a message.
 func (r *Raft) Step(m *Message) error {
 	if m.Term > r.term {
-		r.become(raft.Follower, m.Term, 0)
+		r.become(raft.Follower, m.Term)
 	}
 	current := m.Term == r.term
 	switch m.Kind {
@@ -124,7 +115,7 @@ func (r *Raft) Step(m *Message) error {
 			r.send(m.From, subject.RPC{Kind: raft.MsgAppendReply, Refused: true})
 			return nil
 		}
-		r.become(raft.Follower, m.Term, m.From)
+		r.become(raft.Follower, m.Term)
 		r.ticks = 0
 		r.follow(m)
 	case raft.MsgAppendReply:
@@ -169,7 +160,7 @@ func (r *Raft) follow(m *Message) {
 
 // lead makes the node leader and appends a no-op entry.
 func (r *Raft) lead() {
-	r.become(raft.Leader, r.term, r.host.ID)
+	r.become(raft.Leader, r.term)
 	r.next, r.match = map[uint64]raft.Index{}, map[uint64]raft.Index{}
 	for _, id := range r.host.Voters {
 		r.next[id] = r.last() + 1
@@ -181,7 +172,6 @@ func (r *Raft) lead() {
 // replicate sends every follower the entries that it is missing.
 func (r *Raft) replicate() {
 	r.ticks = 0
-	r.news = true
 	r.toOthers(func(id uint64) subject.RPC {
 		before := r.next[id] - 1
 		return subject.RPC{
@@ -211,17 +201,12 @@ func (r *Raft) count() {
 	slices.Sort(all)
 	if i := all[(len(all)-1)/2]; i > r.commit && r.termAt(i) == r.term {
 		r.commit = i
-		r.news = true
 	}
 }
 
-// Ready reports the pending work.
+// Ready reports the state and the pending work. raftsim stops asking once nothing is new.
 func (r *Raft) Ready(out *subject.Ready[*Message]) bool {
-	if !r.news {
-		return false
-	}
 	out.Role = r.role
-	out.Leader = r.leader
 	out.Term = r.term
 	out.Vote = r.vote
 	out.Commit = r.commit
@@ -230,7 +215,6 @@ func (r *Raft) Ready(out *subject.Ready[*Message]) bool {
 	for _, m := range r.messages {
 		out.Send(m.To, m) // leaves once the state above is durable
 	}
-	r.news = false
 	r.written = r.last()
 	r.applied = r.commit
 	r.messages = nil
@@ -256,7 +240,7 @@ func (r *Raft) termAt(i raft.Index) raft.Term {
 	return r.log[i-1].Term
 }
 
-func (r *Raft) become(role raft.Role, term raft.Term, leader uint64) {
+func (r *Raft) become(role raft.Role, term raft.Term) {
 	if term > r.term || role != r.role {
 		r.drawTimeout()
 	}
@@ -265,14 +249,11 @@ func (r *Raft) become(role raft.Role, term raft.Term, leader uint64) {
 		r.vote = 0
 	}
 	r.role = role
-	r.leader = leader
-	r.news = true
 }
 
 func (r *Raft) send(to uint64, m subject.RPC) {
 	m.Term = r.term
 	r.messages = append(r.messages, &Message{RPC: m, From: r.host.ID, To: to})
-	r.news = true
 }
 
 func (r *Raft) toOthers(m func(id uint64) subject.RPC) {
