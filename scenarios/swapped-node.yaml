@@ -8,6 +8,7 @@ name: swapped-node
 about: Voters, the leader included, are replaced while another voter is down.
 duration: 16s
 seeds: 1..200
+needs: learners
 
 cluster:
   nodes: 3

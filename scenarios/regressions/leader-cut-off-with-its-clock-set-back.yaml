@@ -9,6 +9,7 @@ name: leader-cut-off-with-its-clock-set-back
 about: A leader isolated right after its clock jumps back steps down.
 duration: 3s
 seeds: 1..200
+needs: check_quorum
 cluster:
   nodes: 3
   pre_vote: true

@@ -9,6 +9,7 @@ name: leader-with-its-clock-set-back
 about: A leader keeps checking its quorum after its clock jumps back.
 duration: 3s
 seeds: 1..200
+needs: check_quorum
 cluster:
   nodes: 3
   pre_vote: true

@@ -9,6 +9,7 @@ name: restart-during-a-snapshot
 about: A follower that restarts during a snapshot transfer receives the latest snapshot.
 duration: 7s
 seeds: 1..200
+needs: pre_vote # a snapshot in one message holds up the heartbeats for longer than an election timeout
 cluster: {nodes: 3, election_timeout: 1s..2s, heartbeat: 100ms, pre_vote: true, snapshot_chunk: 4KiB}
 clients: {count: 2, rate: 0/s, keys: 20, mix: {put: 100%}, value_size: 4KiB}
 timeline:

@@ -31,6 +31,10 @@ const (
 func (m mode) async() bool { return m == modeAsync || m == modeEarly }
 
 func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
+	return newStepped(name, m, unchecked...).Subject()
+}
+
+func newStepped(name string, m mode, unchecked ...string) subject.Stepped[message] {
 	return subject.Stepped[message]{
 		Name:     name,
 		Version:  version,
@@ -43,5 +47,5 @@ func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
 		Batches:     m == modeBlocking, // the seeds of the documented bugs need the other modes as they are
 		RetryReads:  true,
 		ExactTimers: true,
-	}.Subject()
+	}
 }
