@@ -76,6 +76,7 @@ var correctSubjects = []subject{
 	core("step-back,whole-tail,ready-batches,volatile-commit,blocking-writes"),
 	core("without-no-op,installs-prefix"),
 	core("lazy-no-op,pipeline"),
+	core("drops-conflict,hides-leader,durable-commit,fixed-options,concedes,next-after-commit"),
 	core("pipeline,step-back,chunked-snapshots,pre-vote"),
 	core("conflict-term,bare-heartbeats,ready-batches,check-quorum,blocking-writes"),
 	{flag: testRaft, tests: defaultRun},

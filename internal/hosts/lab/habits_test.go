@@ -56,6 +56,9 @@ var (
 		"reply.Status, reply.ConflictIndex = stored, 0", "reply.Success, reply.ConflictIndex = len(args.Entries) > 0, prev+1",
 		"reply.Status == stored", "reply.Success",
 	}
+	dropsConflict = []string{
+		"reply.ConflictIndex--\n\t\t}", "reply.ConflictIndex--\n\t\t}\nrf.log = rf.log[:prev-rf.base]; rf.persist()",
+	}
 	ownCommands = []string{
 		"func (rf *Raft) Start(command any)", "type Op struct{ ID int; Data []byte }\nfunc (rf *Raft) Start(command Op)",
 	}
@@ -80,6 +83,10 @@ func TestHabitsAndBugsHideNoRule(t *testing.T) {
 
 		writeFiles(t, dir, map[string]string{"raft/config.go": testerStandIn + offer + "func boot() { ingestSnap() }"})
 		require.Contains(t, raftsim(t, 1, dir, line), "snapshot-unreadable", "the tester of 2022 decodes it")
+	})
+	t.Run("rejection deletes the conflict", func(t *testing.T) {
+		dir := writeCoded(t, slices.Concat(savesVotes, dropsConflict)...)
+		require.Contains(t, raftsim(t, 0, dir, "run --details --seed 1 rules/previous-entry"), "1 of 1 rule held")
 	})
 	t.Run("repeated index", func(t *testing.T) {
 		dir := writeCoded(t, "applyCh <- m", "applyCh <- m; applyCh <- m")

@@ -34,8 +34,9 @@ type core struct {
 	// votes holds the answers to the current campaign.
 	votes     map[uint64]bool
 	followers []*follower
-	// durable is the end of a leader's log on its disk. held is set while proposals wait for Ready.
-	durable  raftdef.Index
+	// durable is the end of the log on the disk, and announced the last entry that a follower knows to be committed.
+	durable, announced raftdef.Index
+	// held is set while proposals wait for Ready.
 	held     bool
 	incoming transfer
 
@@ -47,6 +48,9 @@ type core struct {
 }
 
 func newCore(host *subject.Host, h habits) *core {
+	if h.has(fixedOptions) {
+		host.PreVote, host.CheckQuorum = true, true
+	}
 	found := &host.Found
 	c := &core{habits: h, host: host, term: found.Term, vote: found.Vote, changed: true}
 	if s := found.Snapshot; s != nil {
@@ -115,6 +119,12 @@ func (c *core) Ready(out *subject.Ready[*message]) bool {
 	}
 	out.Role, out.Leader, out.Term, out.Vote, out.Commit = c.role, c.leader, c.term, c.vote, c.commit
 	out.Snapshot, out.Entries, out.Committed = c.installed, c.between(c.written, c.last()), c.between(c.applied, apply)
+	if c.has(hidesLeader) && (c.host.ID%2 == 1 || c.commit%2 == 0) {
+		out.Leader = 0
+	}
+	if t, ok := any(out).(interface{ Truncate(raftdef.Index) }); ok { // the last release lacks the method
+		t.Truncate(c.last())
+	}
 	for _, m := range c.outbox {
 		if c.has(parallelWrite) && m.Kind == raftdef.MsgAppendEntries {
 			out.SendNow(m.To, m)

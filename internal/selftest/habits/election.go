@@ -88,5 +88,7 @@ func (c *core) countVote(m *message) {
 	}
 	if 2*granted > len(c.host.Voters) {
 		win()
+	} else if c.has(concedes) && 2*(len(c.votes)-granted) > len(c.host.Voters) {
+		c.become(raftdef.Follower, c.term, 0)
 	}
 }

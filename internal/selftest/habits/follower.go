@@ -20,18 +20,31 @@ func (c *core) follow(m *message) error {
 	case m.Kind == raftdef.MsgInstallSnapshot:
 		return c.receiveChunk(m)
 	case m.Bare: // the leader has limited the commit index to this node's match index
-		c.commit = max(c.commit, m.Commit)
+		c.learnCommit(m.Commit)
 		c.acknowledge(0).Bare = true
 	case c.matches(m.Index, m.LogTerm):
 		c.merge(m.Entries)
 		end := m.Index + raftdef.Index(len(m.Entries))
-		c.commit = max(c.commit, min(m.Commit, end))
+		c.learnCommit(min(m.Commit, end))
 		c.acknowledge(end)
 	default:
 		reply := c.send(m.From, subject.RPC{Kind: raftdef.MsgAppendReply, Refused: true})
 		reply.Rejected, reply.Hint = m.Index, c.hint(m.Index)
+		if c.has(dropsConflict) {
+			c.truncate(m.Index - 1)
+		}
 	}
 	return nil
+}
+
+// learnCommit records that the log is committed up to an index, and commits as much as the habits allow.
+func (c *core) learnCommit(i raftdef.Index) {
+	c.announced = max(c.announced, i)
+	i = c.announced
+	if c.has(durableCommit) {
+		i = min(i, c.durable)
+	}
+	c.commit = max(c.commit, i)
 }
 
 func (c *core) acknowledge(i raftdef.Index) *message {

@@ -53,6 +53,18 @@ const (
 	withoutNoOp
 	// lazyNoOp appends a no-op only if the new leader has uncommitted entries.
 	lazyNoOp
+	// dropsConflict deletes a conflicting previous entry, and all that follow it, when it rejects an append (§5.3).
+	dropsConflict
+	// hidesLeader never names the leader on odd nodes, and on the others only while the commit index is odd.
+	hidesLeader
+	// durableCommit lets a follower commit only its durable entries, also for a snapshot of a prefix of its log.
+	durableCommit
+	// fixedOptions uses PreVote and CheckQuorum whatever the scenario says.
+	fixedOptions
+	// concedes ends a campaign that a majority has refused.
+	concedes
+	// nextAfterCommit starts a new leader's next indexes after its commit index.
+	nextAfterCommit
 )
 
 // habitNames is in the order of the constants.
@@ -61,7 +73,8 @@ var habitNames = []string{
 	"commit-notice", "ready-batches", "parallel-write", "chunked-snapshots", "installs-prefix", "volatile-commit",
 	"paged-apply",
 	"vote-retry", "votes-for-leader", "pre-vote", "check-quorum", "blocking-writes", "single-inputs",
-	"without-no-op", "lazy-no-op",
+	"without-no-op", "lazy-no-op", "drops-conflict", "hides-leader", "durable-commit", "fixed-options", "concedes",
+	"next-after-commit",
 }
 
 const (
@@ -87,6 +100,10 @@ func (h habits) stepped() subject.Stepped[*message] {
 		Name: "habits", Batches: !h.has(singleInputs), Blocking: h.has(blockingWrites),
 		Lacks: []string{subject.FlowControl},
 		New:   func(host *subject.Host) (subject.Core[*message], error) { return newCore(host, h), nil },
+	}
+	if h.has(fixedOptions) {
+		h |= preVote | checkQuorum
+		s.Lacks = append(s.Lacks, subject.MixedOptions)
 	}
 	if !h.has(preVote) {
 		s.Lacks = append(s.Lacks, subject.PreVote)

@@ -27,6 +27,7 @@ func TestHabitsRaiseNoAlarm(t *testing.T) {
 		"pipeline,bare-heartbeats,commit-notice,parallel-write,paged-apply,pre-vote,check-quorum",
 		"conflict-term,small-appends,chunked-snapshots,vote-retry,votes-for-leader,single-inputs",
 		"step-back,whole-tail,ready-batches,volatile-commit,blocking-writes",
+		"drops-conflict,hides-leader,votes-for-leader,durable-commit,fixed-options,concedes,next-after-commit",
 	}, uint64(15)
 	if tier.Includes(t, tier.CI) {
 		lists = append(lists, habitNames...)

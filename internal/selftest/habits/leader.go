@@ -25,9 +25,13 @@ func (c *core) follower(id uint64) *follower {
 func (c *core) lead() {
 	c.become(raftdef.Leader, c.term, c.host.ID)
 	c.followers, c.durable, c.elapsed, c.sinceSent = nil, 0, 0, 0
+	prev := c.last()
+	if c.has(nextAfterCommit) {
+		prev = c.commit
+	}
 	for _, id := range c.host.Voters {
 		if id != c.host.ID {
-			c.followers = append(c.followers, &follower{id: id, next: c.last() + 1})
+			c.followers = append(c.followers, &follower{id: id, next: prev + 1})
 		}
 	}
 	if !c.has(withoutNoOp) && (!c.has(lazyNoOp) || c.commit < c.last()) {
@@ -136,8 +140,9 @@ func (c *core) handleReply(f *follower, m *message) {
 
 // Persisted implements [subject.Persister].
 func (c *core) Persisted(durable raftdef.Index) {
+	c.durable = durable
+	c.learnCommit(0)
 	if c.role == raftdef.Leader {
-		c.durable = durable
 		c.advanceCommit()
 	}
 }

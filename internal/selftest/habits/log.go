@@ -39,10 +39,14 @@ func (l *raftLog) merge(entries []raftdef.Entry) {
 	if k < 0 {
 		return
 	}
-	if keep := entries[k].Index - 1; keep < l.last() {
+	l.truncate(entries[k].Index - 1)
+	l.entries = append(l.entries, entries[k:]...)
+}
+
+func (l *raftLog) truncate(keep raftdef.Index) {
+	if keep < l.last() {
 		l.entries, l.written = l.between(l.base, keep), min(l.written, keep)
 	}
-	l.entries = append(l.entries, entries[k:]...)
 }
 
 // Compact implements [subject.Compacter].

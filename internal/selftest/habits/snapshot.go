@@ -31,6 +31,9 @@ func (c *core) sendChunk(f *follower) {
 func (c *core) receiveChunk(m *message) error {
 	prefix := c.matches(m.Index, m.LogTerm)
 	if prefix && (!c.has(installsPrefix) || m.Index <= c.commit) {
+		if c.has(durableCommit) {
+			c.learnCommit(m.Index)
+		}
 		c.acknowledge(m.Index)
 		return nil
 	}

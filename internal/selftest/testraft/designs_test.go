@@ -64,3 +64,9 @@ func TestBugsOfParticularDesigns(t *testing.T) {
 		})
 	}
 }
+
+func TestRejectionMayDeleteTheConflict(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	requireHeld(t, withFlags(t, buildServer(t), "-option=drops-conflict").Subject, rule.PreviousEntry)
+}

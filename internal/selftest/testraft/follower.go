@@ -60,7 +60,11 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		n.resetTimer()
 	}
 	if !matches {
-		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
+		reply := appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
+		if dropsConflict.on && n.log.truncate(request.PrevLogIndex-1) {
+			n.saveLog()
+		}
+		return reply
 	}
 	if appendsStayRefused.on && n.saveFailed && len(request.Entries) > 0 {
 		n.sleep(n.heartbeat)

@@ -158,6 +158,7 @@ var (
 	rejectionLoop        = options.add("rejection-loop", "a bug: a rejected append is sent again at once, unchanged")
 	ownCopyUncounted     = options.add("own-copy-uncounted", "a bug: a leader does not count its own copy of an entry")
 	voteNamesLeader      = options.add("vote-names-leader", "a defeated candidate changes its vote to the winner")
+	dropsConflict        = options.add("drops-conflict", "a rejection deletes the conflicting entry and all later ones")
 	timeoutDrawnOnce     = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 
