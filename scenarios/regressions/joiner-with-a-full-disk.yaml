@@ -8,6 +8,7 @@ name: joiner-with-a-full-disk
 about: A leader stops retaining entries for a joiner that cannot write its snapshot.
 duration: 12s
 seeds: 1..200
+needs: snapshots
 cluster: {nodes: 3, pre_vote: true, snapshot_every: 20, snapshot_chunk: 8KiB}
 clients: {count: 1, rate: 20/s, keys: 1000, mix: {put: 100%}, value_size: 200B}
 timeline:
