@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	// determinism: it only guards a cache of parsed texts
+	"sync"
 	"time"
 
 	"raftsim/internal/generate/effect"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
+	"raftsim/internal/model/template"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -64,16 +68,41 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 	if c.Basic() {
 		w.expect = append(w.expect, "audit: all"+w.without())
 	}
-	s, err := script.Read(c.Path(), []byte(w.text(c)))
+	s := w.parse(c)
+	s.Knobs = c.knobs(w.caps.Knobs(), s.Cluster.Nodes, seed)
+	return s
+}
+
+// parsed holds the scenarios of rules and trials by their [parseKey]. Most seeds share a text, which takes a good part
+// of a short run's time to parse.
+var parsed sync.Map
+
+// parseKey is everything on which such a scenario depends.
+type parseKey struct {
+	text        string
+	shape       shape.Shape
+	ownTimeouts bool
+}
+
+// parse returns the scenario that has been written. The caller may set its fields and expectations.
+func (w *writer) parse(c *Case) *script.Scenario {
+	key := parseKey{w.text(c), c.Shape, c.Name == "random-timeouts" && effect.OffersOwnTimeouts(w.under)}
+	if s, ok := parsed.Load(key); ok {
+		return template.Unshare(s.(*script.Scenario))
+	}
+	s, err := script.Read(c.Path(), []byte(key.text))
 	if err == nil { // positions must refer to the formatted text, which is what reports show
 		w.addOddNode(c, s)
-		s.Cluster.OwnTimeouts = c.Name == "random-timeouts" && effect.OffersOwnTimeouts(under)
+		s.Cluster.OwnTimeouts = key.ownTimeouts
 		s, err = script.Read(c.Path(), script.Format(s))
 	}
 	if err != nil {
 		panic(fmt.Sprintf("the case %s is not a valid scenario: %v", c.Name, err))
 	}
-	s.Knobs = c.knobs(w.caps.Knobs(), s.Cluster.Nodes, seed)
+	if !c.Basic() && !c.AllShapes() { // those differ with every seed
+		// determinism: the value depends only on the key
+		parsed.Store(key, template.Unshare(s))
+	}
 	return s
 }
 
