@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/failure"
@@ -327,6 +328,9 @@ func (l *Loader) failureOfScenario(file scenarios.File) Finding {
 		one.Rate = Rate{Failed: seeds.Len(), Runs: seeds.Len()}
 	}
 	example := Example{File: file, Seeds: slices.Clone(l.Seeds), Listed: file.SeedsFor(l.Subject)}
+	if one.Check != "" {
+		example.Situations = shrink.Situations(file.Source)
+	}
 	if example.Listed == nil {
 		example.Listed = seeds
 	}

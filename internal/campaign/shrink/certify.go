@@ -214,7 +214,7 @@ func (m *Minimum) head() string {
 		b.WriteString(comment("These steps, for suite.Steps, fail without Raft and the generator:"))
 		b.WriteString("#   " + strings.ReplaceAll(steps, "\n", "\n#   ") + "\n")
 	}
-	return b.String()
+	return b.String() + formatSituations(m.Result)
 }
 
 // comment wraps a text into lines of a comment.

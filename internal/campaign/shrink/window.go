@@ -13,14 +13,20 @@ import (
 // longRun is the number of events from which the other passes would spend much of the budget on runs of full length.
 const longRun = 100_000
 
+// mediumRun is the number of events from which [shrinker.startAtLastEntry] saves more than it costs.
+const mediumRun = 10_000
+
+// luckyRuns bounds the cost of that pass, in runs of full length. So does an eighth of the budget.
+const luckyRuns = 10
+
 // cutDown looks for a short period of a long run that fails by itself. It tries the shortest periods first, from the
 // failure backwards. All periods of one length together cost at most four runs.
 func (s *shrinker) cutDown() {
-	if s.result.Events < longRun {
-		return
-	}
 	duration := s.now.Scenario.Duration
 	warmUp := roundUp(4*s.now.Scenario.Cluster.ElectionTimeout.Max, time.Second)
+	if s.result.Events < mediumRun || s.startAtLastEntry(warmUp) || s.result.Events < longRun {
+		return
+	}
 	for length := max(duration/64, 4*warmUp).Round(time.Second); length <= duration/2; length *= 4 {
 		last := min(roundUp(inFile(&s.result, failureEnd(&s.result))+length/4, time.Second), duration)
 		for end := last; end > 0 && !s.spent(); end -= length / 2 {
@@ -31,6 +37,27 @@ func (s *shrinker) cutDown() {
 			}
 		}
 	}
+}
+
+// startAtLastEntry tries only the time from the last entry to the failure, and reports whether that fails too. A cut
+// changes the later draws, and a split vote, for example, rarely recurs with the same seed. So this period gets many
+// seeds, which are cheap because it is short.
+func (s *shrinker) startAtLastEntry(warmUp time.Duration) bool {
+	sc, start := s.now.Scenario, warmUp
+	end := min(roundUp(inFile(&s.result, failureEnd(&s.result)), time.Second), sc.Duration)
+	for _, e := range sc.Timeline {
+		if e.Trigger.From < end {
+			start = max(start, e.Trigger.From)
+		}
+	}
+	length := warmUp + end - start
+	if start == warmUp || length > sc.Duration/4 {
+		return false
+	}
+	defer func(before int) { s.spare = before }(s.spare)
+	runs := time.Duration(min(luckyRuns, s.o.Events/8/s.result.Events))
+	s.spare = min(int(runs*sc.Duration/length), int(s.o.Runs/20))
+	return s.try(startingAt(endingAt(sc, end), start, warmUp, false))
 }
 
 // failureEnd returns the time after which nothing can have caused a failure. A single outage is checked only later. A
