@@ -1,15 +1,19 @@
 package integration_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/internal/selftest/scenariotest"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -73,11 +77,68 @@ func TestAddedEntriesSurviveNamesAndTexts(t *testing.T) {
 func TestMistakeInAnAddedEntryIsNoPass(t *testing.T) {
 	_, err := scenarios.Load("basic-election@timeline.new=crash")
 	require.ErrorContains(t, err, "want one entry")
-	_, err = scenarios.Load("basic-election@timeline.new={at: 1h, crash: n1}")
-	require.ErrorContains(t, err, "after the scenario's duration")
-	f, err := scenarios.Load("fuzz@timeline.new={at: 1h, crash: n1}")
+	_, err = scenarios.Load("leader-failure@timeline.new={at: 1h, burst: 5}")
+	require.ErrorContains(t, err, "start the burst earlier")
+	for _, name := range []string{"basic-election", "fuzz", "rules/failover"} {
+		f, err := scenarios.Load(name + "@timeline.new={at: 1h, crash: n1}")
+		require.NoError(t, err)
+		r := f.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, name)
+		require.Contains(t, r.Detail, "the run ended before it was due")
+	}
+	f, err := scenarios.Load("fuzz@timeline.new={at: 1ms, crash: n99}")
 	require.NoError(t, err)
 	r := f.Run(1, scenarios.Options{})
 	require.Equal(t, scenarios.Error, r.Verdict)
-	require.Contains(t, r.Detail, "after the scenario's duration")
+	require.Contains(t, r.Detail, "n99")
+}
+
+func TestCorrectRaftSurvivesBranchesAfterTheDuration(t *testing.T) {
+	core := subject.Stepped[*small.Message]{Name: "small", New: small.New}
+	others := []string{
+		"cases/election", "basic-election", "interrupt/formation", "interrupt/transfer/start/isolate-target",
+		"interrupt/write:shape=syncs-slowly",
+	}
+	branches := 1
+	if tier.Includes(t, tier.CI) {
+		branches = 4
+	}
+	for _, name := range slices.Concat(cases.AllRulePaths(), others) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			scenariotest.CheckLateBranches(t, nil, name, 1, branches)
+			scenariotest.CheckLateBranches(t, core.Subject(), name, 2, branches)
+		})
+	}
+}
+
+// forgetful is a core that loses its term, vote and log in a restart.
+func forgetful(h *subject.Host) (subject.Core[*small.Message], error) {
+	empty := *h
+	empty.Found = subject.Found{}
+	return small.New(&empty)
+}
+
+func TestInvariantsOutlastALateEntry(t *testing.T) {
+	core := subject.Stepped[*small.Message]{Name: "forgetful", New: forgetful}
+	o := scenarios.Options{Subject: core.Subject()}
+	f := scenariotest.Parse(t, "duration: 2s\nclients: {count: 1, rate: 20/s}\nexpect: [{rule: heartbeats}]")
+	require.Equal(t, scenarios.Pass, f.Run(1, o).Verdict)
+	f, err := f.AddEntries(o.Subject, script.Setting{Key: script.NewEntry, Value: "{at: 2100ms, crash: all, for: 1ms}"})
+	require.NoError(t, err)
+	r := f.Run(1, o)
+	require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
+}
+
+func TestRuleThatLosesItsNodesIsAbandoned(t *testing.T) {
+	f, err := scenarios.Load("rules/members-in-logs")
+	require.NoError(t, err)
+	end := f.Run(1, scenarios.Options{}).Virtual
+	for at := f.With(1).Duration + 1; at < end/4; at += end / 100 {
+		entry := fmt.Sprintf("{at: %v, remove: followers}", at)
+		branch, err := f.AddEntries(nil, script.Setting{Key: script.NewEntry, Value: entry})
+		require.NoError(t, err)
+		r := branch.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, "%s: %s", entry, r.Line())
+	}
 }

@@ -59,7 +59,7 @@ func (f *logFlag) addMessages(o scenarios.Options) scenarios.Options {
 	if !f.messages {
 		return o
 	}
-	return onMessages(o, func(e *sim.Event, fields string) {
+	return onMessages(o, 1, func(e *sim.Event, fields string) {
 		fate := "delivered"
 		if e.Kind == sim.EventDrop {
 			fate = "dropped (" + e.Drop.String() + ")"

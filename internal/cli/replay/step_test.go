@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -202,10 +203,73 @@ func TestSteppingOpensAtAnOutageAndBranchesAfterTheStart(t *testing.T) {
 	require.Contains(t, stepThrough(t, advice[1]+"\nn\n! pause: follower, for: 1ms\n", path), "this branch: ")
 }
 
-func TestNoBranchAfterTheDuration(t *testing.T) {
-	out := stepThrough(t, "g 99999\n! crash: n1\n", "rules/one-vote-per-term")
-	require.Contains(t, out, "cannot branch after the scenario's duration")
-	require.NotContains(t, out, "this branch")
+func TestBranchInTheTestOfARule(t *testing.T) {
+	const name = "rules/one-vote-per-term"
+	out := stepThrough(t, "g 100\n! crash: n1\n", name)
+	require.Regexp(t, `(?s)n1 crashes\n.*this branch: .*cannot check .*rule one-vote-per-term and progress: `, out)
+	require.NotContains(t, out, "the original failure")
+	printed := regexp.MustCompile(`(?s)this branch: ([^\n]*).*replay '([^']*)'`).FindStringSubmatch(out)
+	require.True(t, strings.HasPrefix(stepThrough(t, "", printed[2]), printed[1]), out)
+}
+
+func TestAdviceAtTheLastInstantWorks(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.yaml")
+	text := strings.Replace(splitVote, "1ms}]", "1ms}, {at: 300ms, heal: all}]", 1)
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	out := stepThrough(t, "! heal: all\n", path)
+	advice := regexp.MustCompile(`ends at this instant.* (g \d+)`).FindStringSubmatch(out)
+	require.NotNil(t, advice, out)
+	require.Regexp(t, `n2 crashes\n(?s:.*)the original failure leader-elected/\S+ still occurs`,
+		stepThrough(t, advice[1]+"\n! crash: n2\n", path))
+}
+
+// neverCampaigns is a core whose election timer does not run, so that only a forced timeout elects a leader.
+type neverCampaigns struct {
+	subject.Core[*small.Message]
+	forced bool
+}
+
+func (c *neverCampaigns) Tick() {
+	if c.forced {
+		c.Core.Tick()
+	}
+}
+
+func (c *neverCampaigns) Campaign() error {
+	c.forced = true
+	return c.Core.Campaign()
+}
+
+func TestBranchSaysWhetherAStallStillOccurs(t *testing.T) {
+	core := subject.Stepped[*small.Message]{Name: "idle"}
+	core.New = func(h *subject.Host) (subject.Core[*small.Message], error) {
+		c, err := small.New(h)
+		return &neverCampaigns{Core: c}, err
+	}
+	under, path := core.Subject(), filepath.Join(t.TempDir(), "x.yaml")
+	require.NoError(t, os.WriteFile(path, []byte("duration: 10ms\nclients: {count: 1}"), 0o600))
+	for action, want := range map[string]string{"timeout: n1": "does not occur", "heal: all": "still occurs"} {
+		var out strings.Builder
+		in := strings.NewReader("g 100ms\n! " + action + "\n")
+		cmd := Command(console.Streams{In: in, Out: &out, Err: &out, Still: true, Subject: under},
+			scenarios.Options{Subject: under})
+		cmd.SetArgs([]string{path, "--step", "--seed", "1"})
+		require.NoError(t, cmd.ExecuteContext(t.Context()))
+		require.Regexp(t, `this branch: .*cannot check progress.*\nthe original failure progress/\S+ `+want, out.String())
+	}
+}
+
+func TestScreensDoNotDependOnTheRunThatRendersThem(t *testing.T) {
+	last := func(commands string) string {
+		screens := strings.Split(stepThrough(t, commands, "rules/late-appends"), stepHelp)
+		return screens[len(screens)-2]
+	}
+	const event = reach + 2
+	direct := last(fmt.Sprintf("g %d\n", event))
+	require.Contains(t, direct, fmt.Sprintf("#%d ", event))
+	for _, from := range []int{event - reach + 1, event + reach, event + reach + 1} {
+		require.Equal(t, direct, last(fmt.Sprintf("g 99999\ng %d\ng %d\n", from, event)), "from event %d", from)
+	}
 }
 
 // requireTimerRanges steps to a follower's first heartbeat and branches there. The subject sets only ticks or wake-ups,

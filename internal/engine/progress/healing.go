@@ -272,7 +272,7 @@ func (p *Check) HealVoters() bool {
 		if p.Play.AskedAbout(n.ID) && !p.in[n.ID] && n.Boot > 0 && !p.Watch.Members.Voter(n.ID) {
 			p.Nodes, p.in[n.ID] = append(p.Nodes, n.ID), true
 		}
-		p.in[n.ID] = p.in[n.ID] || int(n.ID) > p.Scenario.Cluster.Names // so do the nodes that have yet to join
+		p.in[n.ID] = p.in[n.ID] || int(n.ID) > script.OriginalNames(p.Scenario) // so do the nodes that have yet to join
 	}
 	p.heal()
 	return p.RunUntil(p.now())

@@ -17,11 +17,10 @@ func (t *timeline) slowApply(id raftdef.NodeID) (cost sim.Range, faults []*fault
 	if odd := &t.p.odd; odd.has(id, shape.AppliesSlowly) {
 		cost, faults = sim.Range{Max: odd.Apply}, []*fault.Fault{odd.entry(shape.AppliesSlowly)}
 	}
-	if t.closed {
-		return cost, faults
-	}
 	for e, a := range settingsOf[script.SetApply](t, id) {
-		stack(e, &cost, &faults, sim.Range(a.Time), sim.Range{}, longer)
+		if !t.closed || e.Late {
+			stack(e, &cost, &faults, sim.Range(a.Time), sim.Range{}, longer)
+		}
 	}
 	return cost, faults
 }

@@ -44,7 +44,8 @@ func (p *Play) initShape() {
 // scheduleShape lets the traits begin once the cluster has formed, unless the scenario only leads up to a test.
 func (p *Play) scheduleShape() {
 	s := p.Scenario
-	if p.odd.Traits == 0 || script.EndsInTest(s) && len(s.Timeline) == 0 && s.Clients.Count == 0 {
+	onlyTests := script.EndsInTest(s) && !script.HasTimeline(s) && s.Clients.Count == 0
+	if p.odd.Traits == 0 || onlyTests {
 		return
 	}
 	p.World.At(max(p.World.Now(), p.caps.Startup, p.caps.Cluster.FormedBy(s.Cluster.Nodes)), func() {

@@ -15,6 +15,7 @@ func (r *Run) interruptFormation() {
 
 // interrupt runs the scenario's trial, unless it has already run.
 func (r *Run) interrupt(want script.Interrupt) {
+	defer r.abandonTest()
 	p := &r.provocation
 	if p.interruption != nil {
 		return

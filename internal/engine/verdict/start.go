@@ -58,12 +58,13 @@ func (r *Run) serves() bool {
 
 // beginTimeline schedules the timeline, the expectations and the script's steps, after a wait for the cluster.
 func (r *Run) beginTimeline() {
-	delay := r.play.BeginFaults()
+	r.postponed = r.play.BeginFaults()
 	r.expect.init(r)
 	if !r.awaitsReady {
 		return
 	}
-	r.awaitsReady, r.readyAt = false, delay
+	r.awaitsReady = false
+	r.readyAt = r.postponed
 	for _, schedule := range r.callbacks.untilReady {
 		schedule()
 	}

@@ -52,13 +52,17 @@ func (r *reader) interrupt(f fields, want pair, without []string) (Interrupt, bo
 		in.Then, _ = r.word(n, "second activity", interruption.RequestedNames())
 	}
 	in.Load, _ = r.snapshotLoad(f, "", false)
+	for i := range r.to.Timeline {
+		e := &r.to.Timeline[i]
+		e.Late = e.Late || (e.Added() && in.Activity == interruption.Formation) // that trial begins at time 0
+	}
 	_, repeated := r.to.Interrupt()
 	switch hasFault := f.get("fault") != nil; {
 	case repeated:
 		r.at(want.pos, "a scenario can interrupt only one activity; use then for a second one")
 	case hasFault != (f.get("step") != nil):
 		r.at(want.pos, "step and fault go together; without both, a replay lists the steps")
-	case in.Activity == interruption.Formation && len(r.to.Timeline) > 0:
+	case in.Activity == interruption.Formation && HasTimeline(r.to):
 		r.on(want.value, "the formation is interrupted from the first boot on, so remove the timeline")
 	case f.get("then") != nil && !interruption.IsolatesLeader(in.Fault):
 		r.on(f.get("then"), "then starts an activity under the next leader; add a step, and fault: isolate-leader")

@@ -48,9 +48,12 @@ func AllNodes(s *Scenario) int {
 }
 
 // OriginalNodes is [AllNodes] without the nodes that only added entries name.
-func OriginalNodes(s *Scenario) int {
+func OriginalNodes(s *Scenario) int { return AllNodes(s) - s.Cluster.Names + OriginalNames(s) }
+
+// OriginalNames is [Cluster].Names without those nodes.
+func OriginalNames(s *Scenario) int {
 	if len(s.Timeline) == 0 || !s.Timeline[len(s.Timeline)-1].Added() {
-		return AllNodes(s)
+		return s.Cluster.Names
 	}
 	names := s.Cluster.Nodes
 	for i := range s.Timeline {
@@ -60,7 +63,7 @@ func OriginalNodes(s *Scenario) int {
 			}
 		}
 	}
-	return AllNodes(s) - (s.Cluster.Names - names)
+	return names
 }
 
 func (r *reader) findJoinersIn(items []*node) {

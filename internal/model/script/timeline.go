@@ -53,20 +53,28 @@ func (t *Trigger) latest() time.Duration { return max(t.From+t.Spread+t.lengths(
 func (t *Trigger) lengths() DurationRange { return DurationRange{t.For, t.For + t.ForSpread} }
 func (t *Trigger) delays() DurationRange  { return DurationRange{t.Delay, t.Delay + t.DelaySpread} }
 
-// within checks that entries lie within the duration; of a repeated one, the first that does not.
+// within reports the entries that end after the duration, each repeated one only once. An added entry other than a
+// burst may do so, and is marked as late instead.
 func (r *reader) within(entries []placed) {
 	told := map[Position]bool{}
-	for _, e := range entries {
+	for i, e := range entries {
 		t := e.Trigger
 		end := t.latest()
-		if b, ok := e.Action.(Burst); ok && t.Kind == At {
-			end += b.Within
+		burst, isBurst := e.Action.(Burst)
+		if t.Kind == At {
+			end += burst.Within
 		}
 		if t.Kind == When || end <= r.to.Duration || told[e.Position] {
 			continue
 		}
+		if e.Added() && !isBurst {
+			entries[i].Late = true
+			continue
+		}
 		told[e.Position] = true
 		switch {
+		case e.Added():
+			r.on(e.trigger, "the clients stop at the scenario's duration of %v; start the burst earlier", r.to.Duration)
 		case e.Round > 0:
 			r.on(e.trigger, "round %d of the repeat ends at %v, after the scenario's duration of %v",
 				e.Round+1, end, r.to.Duration)

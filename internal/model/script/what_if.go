@@ -30,6 +30,11 @@ func SplitAdded(settings []Setting) (others, added []Setting) {
 // Added reports whether the entry has the label [WhatIf].
 func (e *Entry) Added() bool { return e.Activity == WhatIf }
 
+// HasTimeline reports whether a scenario has an entry that is not late. A late one must not change how a run begins.
+func HasTimeline(s *Scenario) bool {
+	return slices.ContainsFunc(s.Timeline, func(e Entry) bool { return !e.Late })
+}
+
 // CompareEntries orders a timeline: entries with a time, then milestones, then added entries. An entry's position
 // names its random draws, so an added one must not move any other.
 func CompareEntries(a, b Entry) int {

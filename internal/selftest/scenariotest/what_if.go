@@ -2,11 +2,14 @@ package scenariotest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
@@ -44,6 +47,64 @@ func CheckWhatIf(t *testing.T, under *subject.Subject, f scenarios.File, seed ui
 		if v.Key != "join" {
 			require.Equal(t, wantPrint, gotPrint, "%s, seed %d", entry, seed)
 		}
+	}
+}
+
+// lateActions lists faults that a correct Raft survives. One without a `for` lasts until a test ends it.
+var lateActions = []string{
+	"crash: random(1)", "crash: leader, for: 300ms", "crash: all, for: 10ms", "crash: all", "restart: all",
+	"pause: leader", "pause: random(2), for: 2s", "partition: [[n1], rest]", "cut: {from: leader}, for: 1s",
+	"hold: {from: n2}, for: 1s", "heal: all", "timeout: follower", "timeout: all", "network: {loss: 30%}, for: 1s",
+	"timeouts: {election: 2s..3s}", "timers: {late: 30ms}", "disk: full, on: n1, for: 100ms", "apply: 20ms, for: 1s",
+	"remove: follower", "transfer: follower", "snapshot: all", "wipe: n1", "join: n9", "clock: {jump: 5ms}",
+}
+
+// CheckLateBranches branches the run of a correct subject after its duration. The seed chooses the events and the
+// actions. Each branch must be the same run up to there, and must neither fail nor pass.
+func CheckLateBranches(t *testing.T, under *subject.Subject, name string, seed uint64, branches int) {
+	f, err := scenarios.LoadFor(under, name)
+	require.NoError(t, err)
+	var times []time.Duration
+	var events []string
+	// A fault of all nodes also applies to one that is to join, so the trace has more parts then.
+	nodes := raftdef.NodeID(script.AllNodes(f.For(under, seed)))
+	o := scenarios.Options{Subject: under, Trace: func(e *sim.Event) {
+		if max(e.Node, e.From) <= nodes && e.Kind != sim.EventPartition {
+			times = append(times, e.At)
+			events = append(events, e.String())
+		}
+	}}
+	r := f.Run(seed, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	if len(events) == 0 {
+		require.NotNil(t, r.Missed, "only a test that does not apply has no events")
+		return
+	}
+	original, random := events, sim.NewStream(seed, name)
+	first, _ := slices.BinarySearch(times, f.For(under, seed).Duration)
+	last, _ := slices.BinarySearch(times, times[len(times)-1])
+	moments := times[first:last]
+	for range branches {
+		at := moments[random.Below(uint64(len(moments)))] + 1
+		before, _ := slices.BinarySearch(moments, at)
+		entry := fmt.Sprintf("{at: %v, %s}", at, lateActions[random.Below(uint64(len(lateActions)))])
+		branch, err := f.AddEntries(under, script.Setting{Key: script.NewEntry, Value: entry})
+		require.NoError(t, err)
+		branch, err = scenarios.LoadFor(under, branch.Path) // as the printed command does
+		require.NoError(t, err)
+		times, events = nil, nil
+		r := branch.Run(seed, o)
+		assert.Equal(t, scenarios.Inconclusive, r.Verdict, "%s, seed %d: %s\n%s", branch.Path, seed, r.Line(), r.Stack)
+		assert.Contains(t, r.Detail, "the branch has added one", "%s, seed %d", branch.Path, seed)
+		same, _ := slices.BinarySearch(times, at)
+		assert.True(t, slices.Equal(original[:first+before], events[:same]), "%s, seed %d differs", branch.Path, seed)
+	}
+}
+
+// CheckBranchesOfRules branches the test of each rule once, for a subject whose runs are costly.
+func CheckBranchesOfRules(t *testing.T, under *subject.Subject) {
+	for _, name := range cases.AllRulePaths() {
+		t.Run(name, func(t *testing.T) { CheckLateBranches(t, under, name, 1, 1) })
 	}
 }
 

@@ -17,3 +17,9 @@ clients: {count: 1, rate: 10/s}
 timeline: [{at: 500ms..1900ms, for: 50ms, pause: random(1)}]`)
 	scenariotest.CheckWhatIf(t, openMembers(t, "plain", ""), f, 1)
 }
+
+func TestCorrectServerSurvivesBranchesOfEachRule(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	scenariotest.CheckBranchesOfRules(t, openMembers(t, "plain", ""))
+}
