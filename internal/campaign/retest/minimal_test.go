@@ -1,10 +1,14 @@
 package retest
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/model/rule"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
@@ -71,4 +75,44 @@ func TestChangeMustGetAsFarAsInTheFailedRun(t *testing.T) {
 	require.Empty(t, e.missingFault(&r))
 	e.unfinished = nil
 	require.Equal(t, "the fault join had no effect", e.missingFault(&r))
+}
+
+// panicsAtVote is a node that panics when it is asked for a vote after the first election.
+type panicsAtVote struct{ *replica.Replica }
+
+func (p panicsAtVote) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	if rpc, ok := m.(*raftdef.Message); ok && rpc.Kind == raftdef.MsgRequestVote && rpc.RequestVote.LastIndex > 0 {
+		panic("bug")
+	}
+	p.Replica.Receive(from, m)
+}
+
+// Without crashes, the test of this rule cannot bring about the situation with a restarted voter.
+func TestShrunkRuleNeedsOnlyTheSituationsOfItsFailure(t *testing.T) {
+	f, err := scenarios.Load("rules/up-to-date-logs:skip=crash")
+	require.NoError(t, err)
+	var o shrink.Options
+	o.Runs = 50
+	o.Run.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+		p, err := replica.New(o)(id, env)
+		return panicsAtVote{p.(*replica.Replica)}, err
+	}
+	m, err := shrink.Shrink(f, 1, o)
+	require.NoError(t, err)
+	retest := func(text string) Result {
+		file, err := scenarios.Parse("minimal.yaml", []byte(text))
+		require.NoError(t, err)
+		finding := new(Loader).failureOfScenario(file)
+		finding.Rate = Rate{10, 10}
+		return Run(t.Context(), &finding, Options{})
+	}
+	text := string(m.Format())
+	r := retest(text)
+	require.Equal(t, Gone, r.Outcome, "%s\n%s", r.Reason, text)
+	require.Equal(t, Inconclusive, retest(text[strings.Index(text, "\nname:"):]).Outcome, "an earlier release's file")
+	const heading = "situations of the rule:\n"
+	all := rule.Named(rule.UpToDate).Situations
+	restarted := all[slices.IndexFunc(all, func(s string) bool { return strings.Contains(s, "restarted") })]
+	r = retest(strings.Replace(text, heading, heading+"#   - "+restarted+"\n", 1))
+	require.Equal(t, Inconclusive, r.Outcome, "a situation that the failure needs must arise")
 }

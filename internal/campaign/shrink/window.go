@@ -17,7 +17,7 @@ const longRun = 100_000
 const mediumRun = 10_000
 
 // luckyRuns bounds the cost of that pass, in runs of full length. So does an eighth of the budget.
-const luckyRuns = 10
+const luckyRuns = 25
 
 // cutDown looks for a short period of a long run that fails by itself. It tries the shortest periods first, from the
 // failure backwards. All periods of one length together cost at most four runs.
@@ -44,20 +44,33 @@ func (s *shrinker) cutDown() {
 // seeds, which are cheap because it is short.
 func (s *shrinker) startAtLastEntry(warmUp time.Duration) bool {
 	sc, start := s.now.Scenario, warmUp
-	end := min(roundUp(inFile(&s.result, failureEnd(&s.result)), time.Second), sc.Duration)
+	failedAt := inFile(&s.result, failureEnd(&s.result))
+	end := failedAt
 	for _, e := range sc.Timeline {
-		if e.Trigger.From < end {
-			start = max(start, e.Trigger.From)
+		t := e.Trigger
+		if t.From > failedAt {
+			continue
+		}
+		start = max(start, t.From)
+		// A fault that has ended before the expectation was checked would be harsher if it lasted to the end.
+		if over := max(t.To, t.From+t.For); s.missesExpectation() && over < inFile(&s.result, s.result.At) {
+			end = max(end, over+1)
 		}
 	}
+	end = min(roundUp(end, time.Second), sc.Duration)
 	length := warmUp + end - start
 	if start == warmUp || length > sc.Duration/4 {
 		return false
 	}
+	alone := startingAt(endingAt(sc, end), start, warmUp, false)
+	withLasting := startingAt(endingAt(sc, end), start, warmUp, true)
+	if len(withLasting.Timeline) > len(alone.Timeline) && s.try(withLasting) { // one run may save all those seeds
+		return true
+	}
 	defer func(before int) { s.spare = before }(s.spare)
 	runs := time.Duration(min(luckyRuns, s.o.Events/8/s.result.Events))
 	s.spare = min(int(runs*sc.Duration/length), int(s.o.Runs/20))
-	return s.try(startingAt(endingAt(sc, end), start, warmUp, false))
+	return s.try(alone)
 }
 
 // failureEnd returns the time after which nothing can have caused a failure. A single outage is checked only later. A

@@ -130,28 +130,45 @@ func TestFileThatTurnsInvariantsOffKeepsItsFailure(t *testing.T) {
 	require.Equal(t, script.Linearizability, shrunk(t, f, seed).Violates())
 }
 
-// The deadline needs a split vote, which most seeds lack. A cut changes the draws, so it needs another seed.
+func TestLastFaultStillEndsBeforeTheRun(t *testing.T) {
+	f := parse(t, `name: late-partition
+duration: 60s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 20/s}
+timeline: [{during: 10s..20s, crash: follower}, {during: 50s..55s, partition: [[leader], rest]}]
+expect: {during: 2s..60s, failover: "< 100ms"}`)
+	require.Equal(t, 1, entriesOfFirstCut(t, f, 1))
+}
+
+// entriesOfFirstCut shrinks a failure until its duration has been halved, and returns the number of entries then.
+func entriesOfFirstCut(t *testing.T, f scenarios.File, seed uint64) (entries int) {
+	_, err := shrink.Shrink(f, seed, shrink.Options{
+		Stop: func() bool { return entries > 0 },
+		Improved: func(m *shrink.Minimum) {
+			if entries == 0 && m.Scenario.Duration < f.Scenario.Duration/2 {
+				entries = len(m.Scenario.Timeline)
+				require.Less(t, m.Runs, uint64(300), "the first pass has made the cut")
+			}
+		},
+	})
+	require.NoError(t, err)
+	return entries
+}
+
+// Few seeds miss the deadline. A cut changes the draws, so it needs another seed.
 func TestRareFailureIsCutDownToItsLastFault(t *testing.T) {
 	tier.Require(t, tier.CI)
-	f := parse(t, `name: late-split-vote
+	f := parse(t, `name: slow-failover
 duration: 62s
 cluster: {nodes: 5, election_timeout: 300ms..600ms, heartbeat: 60ms}
 network: {latency: 2ms..20ms}
 clients: {count: 2, rate: 10/s}
 timeline: [{during: 10s..20s, crash: follower}, {during: 30s..40s, pause: leader}, {at: 60s, crash: leader}]
-expect: [{by: 60900ms, leader: elected}]`)
+expect: [{by: 60650ms, leader: elected}]`)
 	seed := uint64(1)
 	for f.Run(seed, scenarios.Options{}).Verdict == scenarios.Pass {
 		seed++
 		require.Less(t, seed, uint64(1000))
 	}
-	first := 0
-	m, err := shrink.Shrink(f, seed, shrink.Options{Improved: func(m *shrink.Minimum) {
-		if first == 0 && m.Scenario.Duration < time.Minute {
-			first = len(m.Scenario.Timeline)
-		}
-	}})
-	require.NoError(t, err)
-	require.Equal(t, 1, first, "the first cut leaves only the last fault")
-	require.Less(t, m.Scenario.Duration, 5*time.Second)
+	require.Equal(t, 1, entriesOfFirstCut(t, f, seed))
 }

@@ -172,6 +172,7 @@ func (d *Tester) MayRestart(what string) bool {
 		d.Moot("the nodes are declared not to restart", what)
 	case !d.Allows(subject.FaultCrash):
 		d.Cannot("it needs the fault crash, which is excluded", what)
+		d.Evidence.Require(what).Futile = true // also after a failure, which therefore has not needed it
 	}
 	return d.Allows(subject.FaultCrash)
 }

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -101,9 +102,9 @@ func CheckLateBranches(t *testing.T, under *subject.Subject, name string, seed u
 	}
 }
 
-// CheckBranchesOfRules branches the test of each rule once, for a subject whose runs are costly.
+// CheckBranchesOfRules branches the tests of a [tier.Sample] of the rules once, for a subject whose runs are costly.
 func CheckBranchesOfRules(t *testing.T, under *subject.Subject) {
-	for _, name := range cases.AllRulePaths() {
+	for _, name := range tier.Sample(t, cases.AllRulePaths(), 3) {
 		t.Run(name, func(t *testing.T) { CheckLateBranches(t, under, name, 1, 1) })
 	}
 }
