@@ -23,6 +23,10 @@ func (s *shrinker) reduceBriefly() {
 	s.closeGaps()
 	s.simplify()
 	s.roundAll()
+	// A rule's test usually fails with every seed. A retest that knows so needs a ninth of the runs.
+	if len(s.result.Rules) > 0 {
+		s.anySeed()
+	}
 }
 
 // closeGaps makes one attempt to shorten each long gap to twice the election timeout.
