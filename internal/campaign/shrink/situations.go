@@ -3,6 +3,7 @@ package shrink
 import (
 	"strings"
 
+	// determinism: it only reads the result of a finished run
 	"raftsim/internal/campaign/triage"
 	"raftsim/scenarios"
 )

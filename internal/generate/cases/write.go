@@ -87,6 +87,7 @@ type parseKey struct {
 // parse returns the scenario that has been written. The caller may set its fields and expectations.
 func (w *writer) parse(c *Case) *script.Scenario {
 	key := parseKey{w.text(c), c.Shape, c.Name == "random-timeouts" && effect.OffersOwnTimeouts(w.under)}
+	// determinism: a cached scenario equals a parsed one
 	if s, ok := parsed.Load(key); ok {
 		return template.Unshare(s.(*script.Scenario))
 	}
