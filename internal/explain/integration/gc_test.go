@@ -1,0 +1,5 @@
+package integration_test
+
+import "raftsim/internal/util/collector"
+
+func init() { collector.Seldom() }
