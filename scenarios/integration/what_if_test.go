@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/selftest/scenariotest"
 	"raftsim/internal/util/tier"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -133,12 +135,17 @@ func TestInvariantsOutlastALateEntry(t *testing.T) {
 func TestRuleThatLosesItsNodesIsAbandoned(t *testing.T) {
 	f, err := scenarios.Load("rules/members-in-logs")
 	require.NoError(t, err)
-	end := f.Run(1, scenarios.Options{}).Virtual
-	for at := f.With(1).Duration + 1; at < end/4; at += end / 100 {
-		entry := fmt.Sprintf("{at: %v, remove: followers}", at)
+	abandoned := false
+	o := scenarios.Options{Log: func(_ time.Duration, _ raftdef.NodeID, line string) {
+		abandoned = abandoned || strings.Contains(line, "the test cannot continue")
+	}}
+	for seed := uint64(1); seed <= 200 && !abandoned; seed++ {
+		at := f.With(seed).Duration + time.Duration(1+seed%20)*10*time.Millisecond
+		entry := fmt.Sprintf("{at: %v, remove: follower}", at)
 		branch, err := f.AddEntries(nil, script.Setting{Key: script.NewEntry, Value: entry})
 		require.NoError(t, err)
-		r := branch.Run(1, scenarios.Options{})
-		require.Equal(t, scenarios.Inconclusive, r.Verdict, "%s: %s", entry, r.Line())
+		r := branch.Run(seed, o)
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, "%s, seed %d: %s", entry, seed, r.Line())
 	}
+	require.True(t, abandoned, "no branch has taken a node that the test needs")
 }
