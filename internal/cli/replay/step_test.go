@@ -255,7 +255,8 @@ func TestBranchSaysWhetherAStallStillOccurs(t *testing.T) {
 			scenarios.Options{Subject: under})
 		cmd.SetArgs([]string{path, "--step", "--seed", "1"})
 		require.NoError(t, cmd.ExecuteContext(t.Context()))
-		require.Regexp(t, `this branch: .*cannot check progress.*\nthe original failure progress/\S+ `+want, out.String())
+		const answer = `this branch: .*cannot check progress.*\nthe original failure progress/\S+ `
+		require.Regexp(t, answer+want, out.String())
 	}
 }
 

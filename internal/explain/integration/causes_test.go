@@ -22,12 +22,14 @@ func load(t *testing.T, name string) scenarios.File {
 }
 
 // ignoresSnapshots has nodes that drop every snapshot, so that the leader keeps sending it.
-var ignoresSnapshots = scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
+var ignoresSnapshots = scenariotest.Breaking(scenariotest.Broken{OnReceive: dropSnapshot})
+
+func dropSnapshot(b *scenariotest.Broken, m *raftdef.Message) bool {
 	if m.Kind == raftdef.MsgInstallSnapshot {
 		b.Env.Log("cannot restore the snapshot")
 	}
 	return m.Kind == raftdef.MsgInstallSnapshot
-}})
+}
 
 // mentions maps an action to the words that identify it in an explanation.
 var mentions = map[string]string{
@@ -41,7 +43,8 @@ var mentions = map[string]string{
 func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 	tier.Require(t, tier.CI)
 	scenario := func(timeline, expect, more string) scenarios.File {
-		return scenariotest.Parse(t, "duration: 3s"+scenariotest.Clients+"timeline: ["+timeline+"]\nexpect: ["+expect+"]\n"+more)
+		return scenariotest.Parse(t,
+			"duration: 3s"+scenariotest.Clients+"timeline: ["+timeline+"]\nexpect: ["+expect+"]\n"+more)
 	}
 	const commits, five = `{during: 1500ms..2500ms, commits: ">= 1"}`, "cluster: {nodes: 5}\n"
 	for name, c := range map[string]struct {
@@ -57,8 +60,9 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 			says: `because term 2 ended in a split vote between n1 and n5\n.* n1 and n3 voted for it`,
 		},
 		"long timeout": {
-			file: load(t, "patient-survivor"), cause: narrative.StaleLog, keeps: []string{"timeouts", "partition", "crash"},
-			says: `\(n3's election timeout is 100s..120s\)\n.*waits for a leader`,
+			file: load(t, "patient-survivor"), cause: narrative.StaleLog,
+			keeps: []string{"timeouts", "partition", "crash"},
+			says:  `\(n3's election timeout is 100s..120s\)\n.*waits for a leader`,
 		},
 		"no majority": {
 			file:  scenario("{at: 1s, crash: majority}", commits, five),
@@ -85,7 +89,8 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		"slow links": {
 			file: scenario("{at: 1s, network: {latency: 400ms, from: followers, to: leader}}",
 				`{during: 1s..2s, latency: "< 300ms"}`, ""),
-			cause: narrative.SlowLeader, says: `\{latency: 400ms\} for messages from n\d and n\d`, keeps: []string{"network"},
+			cause: narrative.SlowLeader, says: `\{latency: 400ms\} for messages from n\d and n\d`,
+			keeps: []string{"network"},
 		},
 		"slow disks": {
 			file:  scenario("{at: 1s, disk: {sync: 2s}}", commits, ""),
