@@ -56,6 +56,9 @@ func (c *catchUp) sentSnapshot(index raftdef.Index, partial bool) {
 	}
 }
 
+// SentNewChunk notes a step of a snapshot transfer whose messages have no offsets, so that each looks like a retry.
+func (m *Monitor) SentNewChunk(to raftdef.NodeID) { m.followers[to].stepped = true }
+
 func (m *Monitor) sampleFollower(id raftdef.NodeID) {
 	f, now := &m.followers[id], m.world.Now()
 	if id == m.leader {

@@ -23,13 +23,12 @@ type repair struct {
 	advancedAt time.Duration
 }
 
-// noteRepair handles a leader's message to the node, or its reply.
-func (n *Node) noteRepair(m *raftdef.Message, now time.Duration) {
+// noteRepair handles a leader's message to the node, or its reply. It reports whether that is a step forward.
+func (n *Node) noteRepair(m *raftdef.Message, now time.Duration) (advanced bool) {
 	r := &n.repair
 	if m.Term > r.term {
 		*r = repair{term: m.Term}
 	}
-	advanced := false
 	switch {
 	case m.Term < r.term:
 	case m.Kind == raftdef.MsgInstallSnapshot:
@@ -48,6 +47,7 @@ func (n *Node) noteRepair(m *raftdef.Message, now time.Duration) {
 	if advanced {
 		r.advancedAt = now
 	}
+	return advanced
 }
 
 // Repairing reports whether one leader has led since a time, and has advanced the repair of one of the nodes.

@@ -113,3 +113,19 @@ func TestUnsafeTwinsOfHabitsFail(t *testing.T) {
 		})
 	}
 }
+
+// An adapter cannot tell raftsim that a message has only a part of a snapshot.
+func TestLongTransferInChunksIsNotSlow(t *testing.T) {
+	r := scenariotest.Play(t, `
+duration: 20s
+cluster: {nodes: 3, election_timeout: 150ms..300ms, snapshot_every: 20}
+network: {latency: 15ms}
+clients: {count: 1, rate: 0/s, keys: 256, mix: {put: 100%}, value_size: 1KiB}
+timeline:
+  - {during: 0s..6s, crash: n3}
+  - {at: 1s, burst: 80}
+expect: [{always: safety}, {by: 20s, lag: 0}]`,
+		scenarios.Options{Subject: (chunkedSnapshots | pipeline).stepped().Subject()})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Empty(t, r.Deviations)
+}
