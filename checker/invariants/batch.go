@@ -151,7 +151,10 @@ func (s *step) takesEntriesOf(batch []batched) *Violation {
 		// The log may be shorter if one leader has overwritten entries, and the next has restored the first of them.
 		ends := in.end() == o.LastIndex && (first <= o.LastIndex || s.truncatedIn() < in.term)
 		// The append's previous entry may conflict with one that arrived in this batch, and was never observed.
-		refuted := func(b batched) bool { return b.carries(in.index) && b.entry(in.index).Term != in.logTerm }
+		refuted := func(b batched) bool {
+			acceptable := b.fits && !b.stale
+			return acceptable && b.carries(in.index) && b.entry(in.index).Term != in.logTerm
+		}
 		drops := s.dropsConflict(&in.arrival) || (in.index == o.LastIndex+1 && slices.ContainsFunc(batch, refuted))
 		if ends || (drops && !in.stale) {
 			return nil

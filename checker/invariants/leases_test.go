@@ -160,6 +160,12 @@ func TestRefinementOfLeases(t *testing.T) {
 			n[2].sends(n[3], n[2].asksInTurn(2))
 		}, "n2 asks n3 for a vote in term 2 as a transfer target, but the leader of term 1 sent it no TimeoutNow: " +
 			"RequestVote is not enabled"},
+		{"a transfer target whose TimeoutNow had no term", func(n []*fake) {
+			applied(n)
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 0), 0, n[2].standsIn(2))
+			n[2].sends(n[3], n[2].asksInTurn(2))
+		}, "n1 sends n2 a TimeoutNow without a term, so n2 cannot tell whether its sender still leads: " +
+			"Timeout is not enabled"},
 		{"a candidate that was handed over to for the election before", func(n []*fake) {
 			applied(n)
 			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, n[2].standsIn(2))

@@ -24,6 +24,8 @@ type heard struct {
 	earlierCommit raftdef.Index
 	// earlierProven is the result of [node.committable] at the end of those terms.
 	earlierProven raftdef.Index
+	// termless is the node that has last sent it a TimeoutNow without a term, or None.
+	termless raftdef.NodeID
 	// unexplained is the last event in which the node received a message of unknown meaning, or 0.
 	unexplained uint64
 	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
@@ -244,6 +246,10 @@ func (c *Checker) ReceivedNews(at Moment, m *raftdef.Message) {
 		if m.AppendReply.Success {
 			n.takeMatch(m, m.AppendReply.Match)
 		}
+	case raftdef.MsgTimeoutNow:
+		if m.Term == 0 {
+			n.termless = m.From
+		}
 	case raftdef.MsgReadIndex:
 		c.note(n, at, m)
 	case raftdef.MsgReadIndexReply:
@@ -371,9 +377,6 @@ func (c *Checker) Sent(at Moment, m *raftdef.Message) *Violation {
 	case raftdef.MsgInstallSnapshot:
 		return c.report(at, c.sendsSnapshot(n, m))
 	case raftdef.MsgTimeoutNow:
-		if m.Term == 0 {
-			return c.report(at, violation(failure.TransferWithoutTerm, facts{Node: n.id, Peer: m.To}))
-		}
 		n.claim(m.Term, 0)
 	case raftdef.MsgRequestVote:
 		return c.report(at, c.asksForVote(n, m, n.heard.in(at.Event)))
@@ -470,6 +473,9 @@ func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violatio
 			Node: n.id, Peer: m.To, Term: m.Term, Last: s.index,
 			EntryTerm: s.logTerm, OtherLast: p.LastIndex, OtherEntryTerm: p.LastTerm,
 		})
+	case p.Transfer && !s.handed && n.termless != raftdef.None:
+		f := failure.Formerly(facts{Node: n.termless, Peer: n.id}, failure.TransferClaimed)
+		return violation(failure.TransferWithoutTerm, f)
 	case p.Transfer && !s.handed:
 		return violation(failure.TransferClaimed, facts{Node: n.id, Peer: m.To, Term: m.Term, OtherTerm: m.Term - 1})
 	}

@@ -224,8 +224,7 @@ func TestRefinement(t *testing.T) {
 		{"a TimeoutNow without a term", func(n []*fake) {
 			votesOnce(n)
 			n[1].sends(n[2], n[1].message(raftdef.MsgTimeoutNow, 0))
-		}, "n1 sends n2 a TimeoutNow without a term, so n2 cannot tell whether its sender still leads: " +
-			"Timeout is not enabled"},
+		}, ""},
 		{"a term back", func(n []*fake) {
 			n[2].follows(3)
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(2))
