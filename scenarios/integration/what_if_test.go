@@ -149,3 +149,17 @@ func TestRuleThatLosesItsNodesIsAbandoned(t *testing.T) {
 	}
 	require.True(t, abandoned, "no branch has taken a node that the test needs")
 }
+
+// Only an entry whose own time lies beyond the duration may act there.
+func TestDelayedEntryIsStillCanceledAtTheEnd(t *testing.T) {
+	f := scenariotest.Parse(t, `
+duration: 3s
+timeline: [{at: 2900ms, await: {name: late, nodes: leader}}]
+expect: [{by: end, leader: elected}]`)
+	entry := script.Setting{Key: script.NewEntry, Value: "{after: late, delay: 110ms, timeout: follower}"}
+	f, err := f.AddEntries(nil, entry)
+	require.NoError(t, err)
+	r := f.Run(1, scenarios.Options{})
+	require.NotContains(t, r.Detail, "the branch has added one")
+	require.Contains(t, r.Checked, script.LeaderPresent)
+}
