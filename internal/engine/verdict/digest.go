@@ -78,7 +78,7 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 			c.replicas = append(c.replicas, &digested{id: n.ID, server: server, required: required})
 		}
 	}
-	start := max(r.now(), w.HeldUp(p.Nodes)) + r.startup()
+	start := max(r.now(), r.progress.HeldUp(p.Nodes)) + r.startup()
 	limit, lateStart := progress.Rounds*c.round, time.Duration(0)
 	backlog := p.NewCatchUp(p.Nodes, limit)
 	for pause := p.Interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
