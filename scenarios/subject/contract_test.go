@@ -98,3 +98,48 @@ func TestBrokenContracts(t *testing.T) {
 		require.Equal(t, "raftsim replay scenarios/leader-failure.yaml --seed 1 --failure "+r.ID, r.Replay())
 	}
 }
+
+// queued hands over some actions that mean nothing to the host before the work of each message.
+type queued struct {
+	*small.Raft
+	ignored int
+	hasWork bool
+}
+
+func (q *queued) Step(m *small.Message) error {
+	q.ignored += 3
+	q.hasWork = true
+	return q.Raft.Step(m)
+}
+
+func (q *queued) Tick() {
+	q.hasWork = true
+	q.Raft.Tick()
+}
+
+func (q *queued) Propose(command []byte) error {
+	q.hasWork = true
+	return q.Raft.Propose(command)
+}
+
+func (q *queued) Ready(out *smallReady) bool {
+	if q.ignored > 0 {
+		q.ignored--
+		return true
+	}
+	if !q.hasWork {
+		return false
+	}
+	q.hasWork = false
+	return q.Raft.Ready(out)
+}
+
+func TestReadiesWithoutNewsStarveNoQueue(t *testing.T) {
+	o := wrapped(smallStepped{}, func(r *small.Raft, _ *subject.Host) smallCore {
+		return &queued{Raft: r, hasWork: true}
+	})
+	file, err := scenarios.Load("leader-failure")
+	require.NoError(t, err)
+	r := file.Run(1, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}

@@ -60,6 +60,8 @@ type node struct {
 	heardLeader raftdef.NodeID
 	heardTerm   raftdef.Term
 	namesLeader bool
+	// alwaysReady is set once the core's Ready has returned true mostIdleReadies times without news.
+	alwaysReady bool
 
 	now      raftdef.Status
 	news     News
@@ -336,10 +338,18 @@ func (n *node) TransferLeadership(to raftdef.NodeID) error {
 // mostReadies is how often a core may have something to do after one event. Entries, and what is to be applied, come in parts.
 const mostReadies = 100_000
 
+// mostIdleReadies is the number of Readies in a row without news that shows that a core is always ready. Any other core
+// may have a queue of actions that mean nothing to the host, and returns false at its end.
+const mostIdleReadies = 1000
+
 // act handles the core's Readies, and reports whether any had something new. It ends every event or batch of events.
-// One Ready without news does not end the loop, because its call of Persisted may give the core further work.
+// One Ready without news never ends the loop, because its call of Persisted may give the core further work.
 func (n *node) act() (worked bool) {
-	for k, idle := 0, 0; idle < 2 && !n.halted && !n.blocked(); k++ {
+	for k, idle := 0, 0; !n.halted && !n.blocked(); k++ {
+		n.alwaysReady = n.alwaysReady || idle == mostIdleReadies
+		if n.alwaysReady && idle >= 2 {
+			break
+		}
 		o := n.core.ready()
 		if o == nil {
 			break
