@@ -95,6 +95,8 @@ func (n *node) honours(o *Output) error {
 			return breach(kindsTold, "entry %d has %d bytes of data but Kind %v", e.Index, len(e.Data), e.Kind)
 		case e.Term < term: // the disk would refuse the entry before the checker sees it
 			f := failure.Fields{Node: n.id, Term: o.Term, Index: e.Index, EntryTerm: e.Term, OtherEntryTerm: term}
+			f.ReasonWas = fmt.Sprintf("wal: save refused: entry %d is of term %d, the one before it of term %d",
+				e.Index, e.Term, term)
 			return &failure.Error{Kind: failure.TermsUnordered, Fields: failure.Formerly(f, failure.Halt)}
 		}
 		end, term = e.Index, e.Term

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/selftest/scenariotest"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
@@ -92,5 +93,9 @@ func TestDecreasingTermsAreReportedBeforeTheDisk(t *testing.T) {
 	}, false)
 	require.Equal(t, scenarios.Violation, r.Verdict)
 	require.Equal(t, "monotonic/entry-terms-decrease", r.ID, r.Line())
-	require.Contains(t, r.Fields.CodesWas, "no-panic/halt")
+	former := triage.FormerSymptoms(triage.SymptomOf(&r))
+	require.Len(t, former, 1)
+	require.Equal(t, "halt", former[0].Code)
+	const released = `^wal: save refused: entry \d+ is of term \d+, the one before it of term \d+$`
+	require.Regexp(t, released, former[0].Fields.Reason)
 }

@@ -80,13 +80,17 @@ func SymptomOf(r *scenarios.Result) Symptom {
 	return s
 }
 
-// FormerSymptoms returns a symptom under each code that earlier releases gave to it. None of those had a reason.
+// FormerSymptoms returns a symptom under each code that earlier releases gave to it. Only a halt had a reason.
 func FormerSymptoms(s Symptom) (former []Symptom) {
 	for _, id := range s.Fields.CodesWas {
 		was := s
 		was.Check, was.Code, _ = strings.Cut(id, "/")
 		was.Fields.Reason, was.Fields.CodesWas = "", nil
-		if now, then := failure.Lookup(s.Check, s.Code), failure.Lookup(was.Check, was.Code); now != nil && then != nil {
+		now, then := failure.Lookup(s.Check, s.Code), failure.Lookup(was.Check, was.Code)
+		if then == failure.Halt {
+			was.Fields.Reason = s.Fields.ReasonWas
+		}
+		if now != nil && then != nil {
 			was.Fields.Other = cmp.Or(s.Fields.Other, s.Fields.Peer) // any node will do, since known entries mask them
 			was.Detail = strings.Replace(s.Detail, now.Message(s.Fields), then.Message(was.Fields), 1)
 		}
