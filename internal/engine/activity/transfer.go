@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/internal/failure"
@@ -81,7 +82,20 @@ func (m *Monitor) transferObstructed(t *transfer) bool {
 	nodes, before := m.running(), t.at-2*m.timing.Heartbeat
 	c := m.calmAmong(nodes)
 	return c.since > before || c.retried > t.at || m.change.touched > before || m.followers[t.to].steps > 0 ||
-		!m.world.Up(t.from) || !m.world.Up(t.to) || !m.cluster.Electable(nodes)
+		!m.world.Up(t.from) || !m.world.Up(t.to) || !m.cluster.Electable(nodes) || m.mayTimeOut(t.from, nodes)
+}
+
+// mayTimeOut reports whether the settings let a follower's timer fire during a transfer. It may have to last from one
+// heartbeat, through a TimeoutNow in place of the next, until the target's vote request.
+func (m *Monitor) mayTimeOut(leader raftdef.NodeID, nodes []raftdef.NodeID) bool {
+	return slices.ContainsFunc(nodes, func(id raftdef.NodeID) bool {
+		link := m.world.Link(leader, id)
+		delay := link.Latency.Max
+		if link.Reorder > 0 {
+			delay *= 5 // see [sim.Link]
+		}
+		return id != leader && m.timing.Heartbeat+2*delay >= m.timing.ElectionMin
+	})
 }
 
 func (t *transfer) outcome() string {

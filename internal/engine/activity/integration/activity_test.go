@@ -129,6 +129,17 @@ func TestFailedTransfer(t *testing.T) {
 	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "does not win the next term")
 }
 
+func TestTransferMayLoseToATimerWithTightSettings(t *testing.T) {
+	f := scenariotest.Parse(t, `duration: 4s
+cluster: {nodes: 9, heartbeat: 100ms}
+network: {latency: 1ms..18ms, reorder: 20%}
+timeline: [{at: 1s, transfer: follower}, {at: 2s, transfer: follower}, {at: 3s, transfer: follower}]`)
+	for seed := range uint64(300) {
+		r := f.Run(seed+1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}
+
 func TestFailedActivityFailsTheBuiltInRaft(t *testing.T) {
 	staysPut := brokenFor(time.Hour, ignores(raftdef.MsgTimeoutNow))
 	for id, c := range map[string]struct {
