@@ -148,3 +148,12 @@ func TestUnmeasuredWaitForFirstLeaderIsReported(t *testing.T) {
 		require.Equal(t, scenarios.Inconclusive, runUserFile(t, file+early+"expect: {"+measure+`: "< 1s"}`).Verdict)
 	}
 }
+
+func TestSplitVoteAfterTheSetUpIsNoOutage(t *testing.T) {
+	f := scenariotest.Parse(t, "duration: 2s\nnetwork: {latency: 5ms..15ms}\n"+
+		"timeline: [{at: 0s, crash: n3}]\nexpect: {leaderless: '< 200ms'}")
+	for seed := range uint64(100) { // about one in seven has a split vote
+		r := f.Run(seed+1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}
