@@ -74,10 +74,9 @@ func loadTest(under *subject.Subject, n testname.Name) (File, error) {
 	return caseFile(c), nil
 }
 
-// checkDistances refuses a user's deployment that places its clients, and leaves out a distance. A minimal file has
-// only the links that its failure needs.
+// checkDistances refuses a user's deployment that places its clients, and leaves out a distance.
 func (f File) checkDistances() error {
-	if !f.Own() || f.Scenario.ClientRegions() == nil || f.Scenario.Violates() != "" {
+	if !f.Own() || f.Scenario.ClientRegions() == nil || f.Scenario.PreservesFailure() {
 		return nil
 	}
 	if err := f.Scenario.CheckDistances(); err != nil {

@@ -116,6 +116,7 @@ expect: {latency: "< 1s"}`
 	} {
 		require.Contains(t, exits(t, console.ExitUsage, command), "put n4 into a region", command)
 	}
+	exits(t, console.ExitPass, "run placed.yaml@cluster.nodes=4@name=placed-shrunk")
 	require.Contains(t, exits(t, console.ExitInconclusive, "run unplaced.yaml"), "no client has a region")
 	exits(t, console.ExitViolation, "run unplaced.yaml@expect.latency=<1ms")
 }

@@ -21,6 +21,7 @@ func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
 		"written.yaml": string(script.Format(sc)),
 		"corpus.yaml":  head + "seeds: 100\norigin: fuzz",
 		"minimal.yaml": "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}, {violates: leader-elected}]",
+		"fixed.yaml":   head + "seeds: 100\nname: outage-shrunk",
 		"fails.yaml":   "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}]",
 	})
 	const vary = " --vary cluster.heartbeat=20ms,30ms"
@@ -40,11 +41,12 @@ func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
 
 	for line, code := range map[string]int{
 		"run one.yaml first.yaml written.yaml corpus.yaml minimal.yaml": console.ExitPass,
-		"run count.yaml --seed 100":                                     console.ExitPass,
-		"run count.yaml --seeds 1..2":                                   console.ExitPass,
-		"run count.yaml@seeds=1..2":                                     console.ExitPass,
-		"sweep count.yaml --seeds 100..100" + vary:                      console.ExitPass,
-		"run fails.yaml":                                                console.ExitViolation,
+		"run fixed.yaml":                           console.ExitPass,
+		"run count.yaml --seed 100":                console.ExitPass,
+		"run count.yaml --seeds 1..2":              console.ExitPass,
+		"run count.yaml@seeds=1..2":                console.ExitPass,
+		"sweep count.yaml --seeds 100..100" + vary: console.ExitPass,
+		"run fails.yaml":                           console.ExitViolation,
 	} {
 		require.NotContains(t, exits(t, code, line), "ran only seed", line)
 	}

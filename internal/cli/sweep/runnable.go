@@ -16,7 +16,7 @@ import (
 // source is the text without the settings.
 func (c *Combination) checkRunnable(source []byte, under *subject.Subject) error {
 	sc, caps := c.File.Scenario, under.Capabilities()
-	if sc.Violates() == "" { // a minimal file has only the links that its failure needs
+	if !sc.PreservesFailure() {
 		if err := sc.CheckDistances(); err != nil {
 			return err
 		}
