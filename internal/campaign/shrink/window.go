@@ -59,7 +59,7 @@ func (s *shrinker) startAtLastEntry(warmUp time.Duration) bool {
 	}
 	end = min(roundUp(end, time.Second), sc.Duration)
 	length := warmUp + end - start
-	if start == warmUp || length > sc.Duration/4 {
+	if start == warmUp || start > end || length > sc.Duration/4 {
 		return false
 	}
 	alone := startingAt(endingAt(sc, end), start, warmUp, false)

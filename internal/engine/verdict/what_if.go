@@ -23,7 +23,8 @@ func (r *Run) ignores(f *observe.Finding) bool {
 		return r.opts.ignore(f)
 	}
 	assumesNoFault := f.Origin == failure.FromOutcome || f.Origin == failure.FromTimer || f.Origin == failure.FromReport
-	if !r.play.Overrun() || !assumesNoFault || f.Property == script.Linearizability {
+	holdsAnyway := f.Property == script.Linearizability || f.Property == script.NoPanic
+	if !r.play.Overrun() || !assumesNoFault || holdsAnyway {
 		return false
 	}
 	r.dropped = lists.AppendNew(r.dropped, f.Property+"/"+f.Code)
