@@ -6,7 +6,7 @@ import (
 )
 
 // Release is the version number of raftsim and raftd.
-const Release = "0.17.0"
+const Release = "0.18.0"
 
 // Version returns [Release], and then the build's source revision or module version, if it has recorded one. Many
 // builds share a release number, and stored results must tell them apart.
