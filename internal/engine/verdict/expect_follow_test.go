@@ -181,6 +181,7 @@ func TestDowntimeWindowEndsAtALaterDisturbance(t *testing.T) {
 		"{at: 4s, network: {latency: 100ms}}":                            "",
 		"{at: 4s, timeout: follower}":                                    "",
 		"{during: 3900ms..4s, network: {loss: 100%}}":                    "timing/downtime",
+		"{at: 3950ms, apply: 1s}\n  - {at: 4s, network: {loss: 1%}}":     "timing/downtime",
 		"{at: 3950ms, crash: leader}\n  - {at: 4s, network: {loss: 1%}}": "timing/downtime",
 	} {
 		f := scenariotest.Parse(t, file+entry)
