@@ -157,3 +157,9 @@ func TestSplitVoteAfterTheSetUpIsNoOutage(t *testing.T) {
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	}
 }
+
+func TestPartitionFromTheStartIsNoSetUp(t *testing.T) {
+	r := runUserFile(t, "duration: 9s\ncluster: {election_timeout: 1s..2s}\n"+
+		"timeline: [{during: 0s..4s, partition: [n1, n2, n3]}]\nexpect: {leaderless: '< 500ms'}")
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
+}
