@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
@@ -19,7 +20,8 @@ func (env *Env) HeldUp(nodes []raftdef.NodeID) time.Duration {
 	}
 	var cutSince, retried time.Duration
 	for _, f := range w.Faults().All() {
-		if f.Open() || !f.Lasts() {
+		losesPackets := script.PropertiesOf(f.Kind).Stops || f.Kind == script.SetNetwork{}.Verb()
+		if f.Open() || !f.Lasts() || !losesPackets {
 			continue
 		}
 		if f.Start.At > retried {

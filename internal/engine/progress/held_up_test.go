@@ -40,3 +40,9 @@ func TestProgressAwaitsTheBackoffOfTCP(t *testing.T) {
 		}
 	}
 }
+
+func TestDriftCausesNoBackoff(t *testing.T) {
+	r := scenariotest.Play(t, "duration: 203s\ncluster: {election_timeout: 500ms..600ms}\n"+
+		"timeline: [{during: 2s..202s, clock: {drift: 1%}, on: n1}]", stalledUntil(320*time.Second))
+	require.Equal(t, "progress", r.Property, r.Line())
+}
