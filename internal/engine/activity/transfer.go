@@ -61,6 +61,7 @@ func (m *Monitor) sampleTransfer() {
 	case !replaced && m.world.Now()-t.at <= m.timeouts(1)+m.timing.Startup:
 		return
 	case t.obstructed, replaced && !t.invited: // a server may choose the successor itself
+	case (replaced || t.campaigned) && m.mayTimeOut(t.from): // a rival may have spoiled the election
 	default:
 		all.failed, all.lastFailed = all.failed+1, *t
 	}
@@ -82,13 +83,13 @@ func (m *Monitor) transferObstructed(t *transfer) bool {
 	nodes, before := m.running(), t.at-2*m.timing.Heartbeat
 	c := m.calmAmong(nodes)
 	return c.since > before || c.retried > t.at || m.change.touched > before || m.followers[t.to].steps > 0 ||
-		!m.world.Up(t.from) || !m.world.Up(t.to) || !m.cluster.Electable(nodes) || m.mayTimeOut(t.from, nodes)
+		!m.world.Up(t.from) || !m.world.Up(t.to) || !m.cluster.Electable(nodes)
 }
 
 // mayTimeOut reports whether the settings let a follower's timer fire during a transfer. It may have to last from one
 // heartbeat, through a TimeoutNow in place of the next, until the target's vote request.
-func (m *Monitor) mayTimeOut(leader raftdef.NodeID, nodes []raftdef.NodeID) bool {
-	return slices.ContainsFunc(nodes, func(id raftdef.NodeID) bool {
+func (m *Monitor) mayTimeOut(leader raftdef.NodeID) bool {
+	return slices.ContainsFunc(m.running(), func(id raftdef.NodeID) bool {
 		link := m.world.Link(leader, id)
 		delay := link.Latency.Max
 		if link.Reorder > 0 {

@@ -138,6 +138,10 @@ timeline: [{at: 1s, transfer: follower}, {at: 2s, transfer: follower}, {at: 3s, 
 		r := f.Run(seed+1, scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	}
+	// No timer explains a successor that does not campaign.
+	s := scenariotest.Parse(t, "duration: 6s\nnetwork: {latency: 10ms, reorder: 1%}\n"+
+		"timeline: [{at: 4s, transfer: follower}]").Scenario
+	require.Equal(t, "progress/transfer-fails", runEdited(s, brokenFor(time.Hour, ignores(raftdef.MsgTimeoutNow))).ID)
 }
 
 func TestFailedActivityFailsTheBuiltInRaft(t *testing.T) {
