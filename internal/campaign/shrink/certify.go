@@ -170,7 +170,7 @@ func (m *Minimum) head() string {
 	if m.Seeds.Len() > 1 {
 		sentences = append(sentences, "It fails with every seed that was tried.")
 	} else {
-		sentences = append(sentences, "It fails with this seed.")
+		sentences = append(sentences, fmt.Sprintf("It fails with seed %v.", m.Seeds))
 	}
 	removal := "Removing any timeline entry avoids that"
 	if m.guarded { // an entry that ends a fault stays, although the run also fails without it

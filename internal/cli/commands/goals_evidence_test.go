@@ -108,7 +108,11 @@ network:
   regions: {a: [n1, c1], b: [n2], c: [n3]}
   links: [{between: [a, b], latency: 5ms}, {between: [c, rest], latency: 5ms}]
 expect: {latency: "< 1s"}`
-	inFolder(t, map[string]string{"placed.yaml": text, "unplaced.yaml": strings.Replace(text, ", c1", "", 1)})
+	inFolder(t, map[string]string{
+		"placed.yaml":   text,
+		"unplaced.yaml": strings.Replace(text, ", c1", "", 1),
+		"kept.yaml":     text + "\nabout: Regression test for timing, from placed.yaml.",
+	})
 	exits(t, console.ExitPass, "run placed.yaml")
 	for _, command := range []string{
 		"run placed.yaml@cluster.nodes=4", "replay placed.yaml@cluster.nodes=4 --seed 1",
@@ -117,6 +121,7 @@ expect: {latency: "< 1s"}`
 		require.Contains(t, exits(t, console.ExitUsage, command), "put n4 into a region", command)
 	}
 	exits(t, console.ExitPass, "run placed.yaml@cluster.nodes=4@name=placed-shrunk")
+	exits(t, console.ExitPass, "run kept.yaml@cluster.nodes=4")
 	require.Contains(t, exits(t, console.ExitInconclusive, "run unplaced.yaml"), "no client has a region")
 	exits(t, console.ExitViolation, "run unplaced.yaml@expect.latency=<1ms")
 }

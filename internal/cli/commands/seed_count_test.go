@@ -21,13 +21,15 @@ func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
 		"written.yaml": string(script.Format(sc)),
 		"corpus.yaml":  head + "seeds: 100\norigin: fuzz",
 		"minimal.yaml": "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}, {violates: leader-elected}]",
-		"fixed.yaml":   head + "seeds: 100\nname: outage-shrunk",
+		"fixed.yaml":   "# It fails with this seed.\n" + head + "seeds: 100",
+		"edited.yaml":  "# It fails with seed 7.\n" + head + "seeds: 100\nname: outage-shrunk",
 		"fails.yaml":   "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}]",
 	})
 	const vary = " --vary cluster.heartbeat=20ms,30ms"
 	const remedy = "write seeds: 1..100 for that many seeds, or 100..100 for that seed"
 	for line, code := range map[string]int{
 		"run count.yaml --junit out.xml": console.ExitInconclusive,
+		"run edited.yaml":                console.ExitInconclusive,
 		"run one.yaml count.yaml":        console.ExitInconclusive,
 		"run one.yaml@seeds=100":         console.ExitInconclusive,
 		"run count.yaml --strict=false":  console.ExitPass,
