@@ -176,13 +176,14 @@ func TestDowntimeWindowEndsAtALaterDisturbance(t *testing.T) {
 	const file = "duration: 5s\nnetwork: {latency: 5ms..15ms}\nclients: {count: 1, rate: 1000/s, timeout: 1s}\n" +
 		"expect: {during: 2s..4s, downtime: '< 140ms'}\ntimeline:\n  - "
 	for entry, id := range map[string]string{
-		"{during: 2s..4s, partition: [[follower], rest]}":                "",
-		"{during: 4s..4500ms, network: {loss: 90%}}":                     "",
-		"{at: 4s, network: {latency: 100ms}}":                            "",
-		"{at: 4s, timeout: follower}":                                    "",
-		"{during: 3900ms..4s, network: {loss: 100%}}":                    "timing/downtime",
-		"{at: 3950ms, apply: 1s}\n  - {at: 4s, network: {loss: 1%}}":     "timing/downtime",
-		"{at: 3950ms, crash: leader}\n  - {at: 4s, network: {loss: 1%}}": "timing/downtime",
+		"{during: 2s..4s, partition: [[follower], rest]}":                 "",
+		"{during: 4s..4500ms, network: {loss: 90%}}":                      "",
+		"{at: 4s, network: {latency: 100ms}}":                             "",
+		"{at: 4s, timeout: follower}":                                     "",
+		"{during: 3900ms..4s, network: {loss: 100%}}":                     "timing/downtime",
+		"{at: 3900ms, burst: 1}\n  - {at: 4s, network: {latency: 100ms}}": "",
+		"{at: 3950ms, apply: 1s}\n  - {at: 4s, network: {loss: 1%}}":      "timing/downtime",
+		"{at: 3950ms, crash: leader}\n  - {at: 4s, network: {loss: 1%}}":  "timing/downtime",
 	} {
 		f := scenariotest.Parse(t, file+entry)
 		for seed := range uint64(10) {
