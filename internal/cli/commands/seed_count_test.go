@@ -43,12 +43,12 @@ func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
 
 	for line, code := range map[string]int{
 		"run one.yaml first.yaml written.yaml corpus.yaml minimal.yaml": console.ExitPass,
-		"run fixed.yaml":                           console.ExitPass,
-		"run count.yaml --seed 100":                console.ExitPass,
-		"run count.yaml --seeds 1..2":              console.ExitPass,
-		"run count.yaml@seeds=1..2":                console.ExitPass,
-		"sweep count.yaml --seeds 100..100" + vary: console.ExitPass,
-		"run fails.yaml":                           console.ExitViolation,
+		"run fixed.yaml fixed.yaml@cluster.heartbeat=20ms":              console.ExitPass,
+		"run count.yaml --seed 100":                                     console.ExitPass,
+		"run count.yaml --seeds 1..2":                                   console.ExitPass,
+		"run count.yaml@seeds=1..2":                                     console.ExitPass,
+		"sweep count.yaml --seeds 100..100" + vary:                      console.ExitPass,
+		"run fails.yaml":                                                console.ExitViolation,
 	} {
 		require.NotContains(t, exits(t, code, line), "ran only seed", line)
 	}
