@@ -125,6 +125,15 @@ var programLimits = []limit{
 		b.world.Faults().Close(f)
 		b.serves(d, 2)
 	}},
+	{"late vote during an append", "reconnect-late", timers.Wire, 310 * ms, 311 * ms, func(b *bench, d time.Duration) {
+		b.after(200*ms).writes(wire.Vote, 3, 2)
+		b.exchanges(wire.Vote, 2, 2)
+		b.writes(wire.Append, 3, 2)
+		b.after(ms).Read(&wire.Message{Kind: wire.VoteReply, From: 3, To: 1, Term: 2})
+		b.serves(time.Second, 2)
+		b.Read(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 2, OK: true})
+		b.serves(d, 2)
+	}},
 	{"library backs off", "reconnect-late", timers.Wire, 310 * ms, 311 * ms, func(b *bench, d time.Duration) {
 		b.losesThird(transport.Waiting)
 		b.serves(time.Minute, 2)

@@ -34,7 +34,9 @@ func (n *Node) Read(w *wire.Message) {
 	if n.role == raftdef.Leader && m.term > n.term && m.kind != wire.PreVote && !n.deposed {
 		n.meetsLaterTerm(m)
 	}
-	if m.kind.IsReply() {
+	// A late vote does not end the call that a leader has made since.
+	calledAsLeader := n.role == raftdef.Leader && n.peers[w.From].sent >= n.elected.At
+	if answersLeader(m.kind) || (m.kind.IsReply() && !calledAsLeader) {
 		n.setGate(&n.paths[w.From].call, false)
 	}
 	if m.kind == wire.VoteReply && m.ok {
