@@ -22,7 +22,7 @@ func TestNumberOfSeedsDoesNotPassOnOneSeed(t *testing.T) {
 		"corpus.yaml":  head + "seeds: 100\norigin: fuzz",
 		"minimal.yaml": "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}, {violates: leader-elected}]",
 		"fixed.yaml":   "# It fails with this seed.\n" + head + "seeds: 100",
-		"edited.yaml":  "# It fails with seed 7.\n" + head + "seeds: 100\nname: outage-shrunk",
+		"edited.yaml":  "# It fails with seed 7.\n" + head + "seeds: 100",
 		"fails.yaml":   "duration: 1s\nseeds: 100\nexpect: [{by: 1ms, leader: elected}]",
 	})
 	const vary = " --vary cluster.heartbeat=20ms,30ms"
