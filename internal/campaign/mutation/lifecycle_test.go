@@ -125,3 +125,9 @@ func TestMissedLatencyShrinksToATestThatTheFixPasses(t *testing.T) {
 		followMutant(t, "reads-wait-after-shrink", "", "scenarios/reads-after-removal.yaml", first)
 	}
 }
+
+// Only with `liveness` is this bug a missed member. A correct Raft misses it too, if the run ends soon after the join.
+func TestMissedJoinShrinksToATestThatTheFixPasses(t *testing.T) {
+	requireTier(t, tier.CI)
+	followMutant(t, "new-disk-unnoticed", script.MembersAgree, "testdata/rejoin-with-liveness.yaml", 1)
+}

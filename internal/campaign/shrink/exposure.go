@@ -30,6 +30,8 @@ type span struct {
 	// entry identifies the entry across candidates; see [shrinker.parseCandidate].
 	entry      int
 	start, end time.Duration
+	// work is the result of [shrinker.workOf].
+	work time.Duration
 }
 
 // window is the time that an expectation covers. A deadline ends a window that starts with the run.
@@ -111,7 +113,7 @@ func (s *shrinker) exposureOf(f scenarios.File, seed uint64) *exposure {
 	var x *exposure
 	for _, e := range f.Scenario.Expect {
 		if e.Position.Line == w.result.Fields.Line { // a candidate is formatted, with one check in each item
-			x = &exposure{windowOf(f.Scenario, e.Want, &w), s.guard.spansOf(f, w.started), w.firstLeader}
+			x = &exposure{windowOf(f.Scenario, e.Want, &w), s.spansOf(f, w.started), w.firstLeader}
 		}
 	}
 	s.guard.exposures[q] = x
@@ -139,12 +141,16 @@ func (x *exposure) within(other *exposure) bool {
 }
 
 // matches reports whether a fault lies to its window as its counterpart does. If it ends in time, it must also last no
-// longer, and leave as much time before the next fault.
+// longer, and leave as much time before the next fault. A join keeps the time that it had for its work.
 func (x *exposure) matches(mine span, other *exposure, theirs span) bool {
 	if mine.entry != theirs.entry || x.place(mine) != other.place(theirs) {
 		return false
 	}
 	if x.isStarting(mine.start) && !other.isStarting(theirs.start) {
+		return false
+	}
+	left, needed := x.to-mine.start, min(other.to-theirs.start, mine.work)
+	if needed > 0 && left < needed-roundingSlack {
 		return false
 	}
 	if mine.end >= x.to {
@@ -233,7 +239,7 @@ func failedRound(sc *script.Scenario, after script.After, w *watched) script.Wan
 
 // spansOf returns the spans of the late nodes, and of the entries that have started and do more than wait, add load or
 // repair.
-func (g *guard) spansOf(f scenarios.File, started []scenarios.Started) (spans []span) {
+func (s *shrinker) spansOf(f scenarios.File, started []scenarios.Started) (spans []span) {
 	sc := f.Scenario
 	byTime := func(a, b scenarios.Started) int { return cmp.Compare(a.At, b.At) }
 	started = slices.SortedStableFunc(slices.Values(started), byTime)
@@ -251,10 +257,26 @@ func (g *guard) spansOf(f scenarios.File, started []scenarios.Started) (spans []
 		}
 		for _, id := range ids {
 			end := min(plannedEnd(sc, &st), undoneAt(sc, started[i+1:], e.Action, id))
-			spans = append(spans, span{entry: g.originOf(f, st.Entry), start: st.At, end: end})
+			spans = append(spans, span{
+				entry: s.guard.originOf(f, st.Entry), start: st.At, end: end, work: s.workOf(sc, e.Action),
+			})
 		}
 	}
 	return spans
+}
+
+// workOf returns the time that a correct Raft may need for an action before the duration ends, or 0. An expected join
+// can finish while the cluster settles, unless `liveness` then isolates the nodes outside a quorum.
+func (s *shrinker) workOf(sc *script.Scenario, action script.Action) time.Duration {
+	_, joins := action.(script.Join)
+	isolates := slices.ContainsFunc(sc.Expect, func(e script.Expectation) bool {
+		_, ok := e.Want.(script.Liveness)
+		return ok
+	})
+	if joins && isolates && s.want.property == script.MembersAgree {
+		return progressBound(sc)
+	}
+	return 0
 }
 
 // undoneAt returns the time of the first of some later entries that ends an action at a node, or never.
